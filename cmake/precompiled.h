@@ -37,8 +37,7 @@ namespace hamster::precompiled {
 template <class T>
 runtime::Task<Result<T>> instantiate(runtime::Task<Result<T>> task, std::vector<T> list,
                                      std::map<std::string, T> map, std::set<T> set) {
-    Result<T> result = co_await std::move(task);
-    CO_TRY_ASSIGN(std::optional<T> value, result);
+    CO_TRY_ASSIGN(std::optional<T> value, co_await std::move(task));
     list.push_back(*value);
     list.push_back(T(map[fmt::format("{}", *value)]));
     set.insert(*value);
@@ -49,8 +48,7 @@ inline runtime::Task<Result<void>> instantiate(runtime::Task<Result<void>> task)
     (void)co_await instantiate<std::string>({}, {}, {}, {});
     (void)co_await instantiate<std::uint64_t>({}, {}, {}, {});
     co_await runtime::yield();
-    Result<void> result = co_await std::move(task);
-    CO_TRY(result);
+    CO_TRY(co_await std::move(task));
     co_return Result<void>();
 }
 

@@ -33,11 +33,10 @@ class Api::SignedEntrance final : public Entrance {
 
     Task<Result<void>> admit(const Operation* operation) override {
         if (operation->has(kSocketOnly)) co_return std::unexpected(needs_socket(operation->name));
-        auto confirmed = co_await api_->confirm(query_);
-        CO_TRY(confirmed);
+        CO_TRY_ASSIGN(auto confirmed, co_await api_->confirm(query_));
         const auto allowed =
-            s3::authorize_admin(&api_->context_, *query_, s3::rights_of(confirmed->identity),
-                                confirmed->level, operation->permission);
+            s3::authorize_admin(&api_->context_, *query_, s3::rights_of(confirmed.identity),
+                                confirmed.level, operation->permission);
         if (allowed) co_return Result<void>{};
         reason_ = allowed.error().reason;
         co_return access_denied(allowed.error().message);
@@ -121,10 +120,9 @@ Task<HttpAnswer> Api::admit(const s3::VerifiedQuery* query, const Operation* ope
 
 Task<Result<std::vector<std::string>>> Api::actions_of(const s3::VerifiedQuery* query) {
     context_.world = node_->control;
-    auto confirmed = co_await confirm(query);
-    CO_TRY(confirmed);
-    co_return s3::admin_actions_of(&context_, *query, s3::rights_of(confirmed->identity),
-                                   confirmed->level);
+    CO_TRY_ASSIGN(auto confirmed, co_await confirm(query));
+    co_return s3::admin_actions_of(&context_, *query, s3::rights_of(confirmed.identity),
+                                   confirmed.level);
 }
 
 }  // namespace hamster::admin

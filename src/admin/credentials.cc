@@ -37,8 +37,7 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
     const auto known = known_.find(access_key_id);
     if (known != known_.end()) co_return as_of_now(known->second);
 
-    auto viewed = co_await metadata_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await metadata_->view());
     follow_root();
     CO_TRY_ASSIGN(auto found, read(view, access_key_id));
     if (!found) {

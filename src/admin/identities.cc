@@ -129,8 +129,7 @@ Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver,
     auto putting = iam::is_root_or_socket(giver.caller)
                        ? propose(command, giver)
                        : propose_checked([command] { return command; }, giver);
-    auto put = co_await std::move(putting);
-    CO_TRY(put);
+    CO_TRY(co_await std::move(putting));
     auto pair = co_await create_key_for(std::move(user), KeyLimits(), giver, std::move(chosen));
     if (!pair && pair.error().code == Code::kPrecondition) {  // another request took the id
         co_return fail(std::move(pair).error(), "the user was made, but has no key");
@@ -149,11 +148,10 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
                                               access::kMostOfManagedPolicy);
         if (!good) co_return std::unexpected(good.error().as_error());
     }
-    auto viewed = co_await metadata_->view();
-    CO_TRY(viewed);
-    const auto named = iam::check_key_name(*viewed, limits.name);
+    CO_TRY_ASSIGN(auto viewed, co_await metadata_->view());
+    const auto named = iam::check_key_name(viewed, limits.name);
     if (!named) co_return std::unexpected(named.error().as_error());
-    auto user = user_named(*viewed, name);
+    auto user = user_named(viewed, name);
     if (!user) co_return std::unexpected(user.error().as_error());
     auto pair =
         co_await create_key_for(std::move(*user), std::move(limits), giver, std::move(chosen));
@@ -163,11 +161,10 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
 Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits limits, Giver giver,
                                                  std::optional<KeyPair> chosen) {
     KeyPair pair = chosen ? *chosen : maker_.lasting_pair();
-    auto viewed = co_await metadata_->view();
-    CO_TRY(viewed);
+    CO_TRY_ASSIGN(auto viewed, co_await metadata_->view());
     proto::Credential origin;
-    CO_TRY(iam::note_new_secret(*viewed, maker_, giver.caller, pair, metadata_->clocks_now(),
-                                &origin));
+    CO_TRY(
+        iam::note_new_secret(viewed, maker_, giver.caller, pair, metadata_->clocks_now(), &origin));
     std::function<proto::Command()> make = [&] {
         proto::Command command;
         proto::Credential& key = *command.mutable_put_credential()->mutable_credential();
@@ -181,8 +178,7 @@ Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits lim
     // Without the check, a chosen id would replace an existing key of the same user.
     const bool needs_no_check = !chosen && iam::is_root_or_socket(giver.caller);
     auto putting = needs_no_check ? propose_sealed(make, giver) : propose_checked(make, giver);
-    auto put = co_await std::move(putting);
-    CO_TRY(put);
+    CO_TRY(co_await std::move(putting));
     co_return pair;
 }
 

@@ -65,10 +65,9 @@ jobs::Step KeyUses::write_some() {
         }
     }
     if (command.has_note_key_uses()) {
-        const auto answer = co_await metadata_->propose(std::move(command));
-        CO_TRY(answer);
-        if (answer->status() != proto::Answer::OK)
-            co_return fail(Code::kUnavailable, answer->detail());
+        CO_TRY_ASSIGN(const auto answer, co_await metadata_->propose(std::move(command)));
+        if (answer.status() != proto::Answer::OK)
+            co_return fail(Code::kUnavailable, answer.detail());
     }
     const std::scoped_lock lock(mutex_);
     for (const Use& use : batch.uses()) {

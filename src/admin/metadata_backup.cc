@@ -25,8 +25,7 @@ Result<BackupReport> MetadataBackup::look() const {
 }
 
 Task<Result<meta::CheckpointInfo>> MetadataBackup::write_to(std::string path) {
-    auto made = co_await control_->disk.make_dir(dir_);
-    CO_TRY(made);
+    CO_TRY(co_await control_->disk.make_dir(dir_));
     auto written = co_await replica_->back_up(std::move(path));
     co_return written;
 }

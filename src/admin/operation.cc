@@ -105,9 +105,8 @@ Task<Result<std::string>> perform(const Operation* operation, Backend* node, Ent
     Parts parts(node);
     parts.asked = asked;
     parts.entrance = entrance;
-    auto answer = co_await handler(&parts, std::move(request));
-    CO_TRY(answer);
-    std::string text = co_await answer_as_text(operation, &parts, &*answer);
+    CO_TRY_ASSIGN(auto answer, co_await handler(&parts, std::move(request)));
+    std::string text = co_await answer_as_text(operation, &parts, &answer);
     co_return text;
 }
 

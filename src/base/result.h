@@ -79,9 +79,9 @@ using base::Result;
         ret std::unexpected(std::move(result).error()); \
     lhs = std::move(*result)
 
-// TRY(expr): return its error, if it is one. TRY_ASSIGN(auto x, expr): or bind its value.
-// The CO_ twins are for coroutines; their expr must not contain co_await: bind the awaited
-// Result to a name first.
+// TRY(expr) returns the error of `expr`, if it is one. TRY_ASSIGN(auto x, expr) does the same, or
+// else binds the value. Coroutines use the CO_ forms, whose `expr` may be one whole co_await:
+// CO_TRY(co_await file->sync()). The Result lives until the end of the enclosing block.
 #define TRY(expr) HAMSTER_TRY_(HAMSTER_CONCAT(try_, __COUNTER__), expr, return)
 #define CO_TRY(expr) HAMSTER_TRY_(HAMSTER_CONCAT(try_, __COUNTER__), expr, co_return)
 #define TRY_ASSIGN(lhs, expr) \

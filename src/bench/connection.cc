@@ -85,8 +85,7 @@ Task<Outcome> Connection::exchange(const Request* request) {
 Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome) {
     answered_ = false;
     if (http_ == nullptr) {
-        auto connected = co_await connect();
-        CO_TRY(connected);
+        CO_TRY(co_await connect());
     }
     http_->stream().set_deadline(world_->clock.now() + kPatience);
     auto sent = co_await send(request);
@@ -100,9 +99,8 @@ Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome)
     const bool is_object = request->op == Op::kGet && is_success(outcome->status);
     Content expected(options_->size, request->object, 0);
     while (!http_->is_answer_done()) {
-        auto piece = co_await http_->read_body();
-        CO_TRY(piece);
-        CO_TRY(take(&expected, *piece, is_object, outcome));
+        CO_TRY_ASSIGN(auto piece, co_await http_->read_body());
+        CO_TRY(take(&expected, piece, is_object, outcome));
     }
     const bool checks_length = is_object && (options_->path.empty() || options_->size > 0);
     if (checks_length && outcome->bytes != options_->size) {
@@ -124,8 +122,7 @@ Task<Result<bool>> Connection::send(const Request* request) {
     std::vector<base::Bytes> pieces = {base::as_bytes(head_)};
     if (!request->body.empty()) pieces.push_back(base::as_bytes(request->body));
     if (request->expects_continue) {
-        auto asked = co_await http_->stream().write(std::move(pieces));
-        CO_TRY(asked);
+        CO_TRY(co_await http_->stream().write(std::move(pieces)));
         auto is_wanted = co_await http_->is_told_to_continue();
         if (!is_wanted || !*is_wanted) co_return is_wanted;
         pieces.clear();
@@ -143,8 +140,7 @@ Task<Result<bool>> Connection::send(const Request* request) {
             pieces.push_back(piece.bytes());
             offset += piece.size();
         }
-        auto written = co_await http_->stream().write(std::move(pieces));
-        CO_TRY(written);
+        CO_TRY(co_await http_->stream().write(std::move(pieces)));
         pieces.clear();
         if (has_object) http_->stream().set_deadline(world_->clock.now() + kPatience);
     } while (offset < request->sends_object);

@@ -53,8 +53,7 @@ Run::Run(runtime::real::Loops* loops, Shared* shared, std::ostream* out, std::os
 }
 
 Task<Result<bool>> Run::go() {
-    auto ready = co_await set_up();
-    CO_TRY(ready);
+    CO_TRY(co_await set_up());
     const std::uint64_t objects = options_->objects;
     if (options_->path.empty() && options_->mode != Mode::kPut && !options_->reuse) {
         Plan prepare(options_, Phase::kPrepare, 0, objects);
@@ -72,14 +71,12 @@ Task<Result<bool>> Run::go() {
           << std::flush;
     const bool is_clean = report.tally.error_count() == 0 && report.tally.latency().count() > 0;
     if (!options_->path.empty()) co_return is_clean;
-    auto cleaned = co_await clean(options_->reuse ? objects : 0, plan.objects_end());
-    CO_TRY(cleaned);
+    CO_TRY(co_await clean(options_->reuse ? objects : 0, plan.objects_end()));
     co_return is_clean;
 }
 
 Task<Result<void>> Run::set_up() {
-    auto connected = co_await connect();
-    CO_TRY(connected);
+    CO_TRY(co_await connect());
     if (!options_->path.empty()) co_return Result<void>{};
     auto ensured = co_await ensure_bucket();
     co_return ensured;

@@ -35,8 +35,7 @@ Worker::Worker(runtime::World* world, Shared* shared, std::size_t first, std::si
 
 Task<Result<void>> Worker::connect() {
     for (const auto& member : members_) {
-        auto connected = co_await member->connection.connect();
-        CO_TRY(connected);
+        CO_TRY(co_await member->connection.connect());
     }
     co_return Result<void>{};
 }

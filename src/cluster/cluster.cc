@@ -34,8 +34,7 @@ proto::Acquaintances acquainted(proto::Acquaintances before, const Roster& roste
 }
 
 Task<Result<std::string>> answer_confirm_move(CopyGuard* guard) {
-    const auto confirmed = co_await guard->confirm_move();
-    CO_TRY(confirmed);
+    CO_TRY(co_await guard->confirm_move());
     co_return std::string();
 }
 

@@ -57,9 +57,8 @@ Task<Outcome<s3::Reply>> call_s3(Call* call) {
 
 Task<Outcome<s3::Reply>> call_iam(Call* call) {
     if (call->head->method != "POST") co_return wrong_method("POST");
-    auto form = co_await call->visit->read_body(s3::kMaxQueryBytes);
-    CO_TRY(form);
-    auto query = s3::Authenticator::verify_query_in(call->session->caller, *call->head, *form,
+    CO_TRY_ASSIGN(auto form, co_await call->visit->read_body(s3::kMaxQueryBytes));
+    auto query = s3::Authenticator::verify_query_in(call->session->caller, *call->head, form,
                                                     call->visit->request_id());
     auto reply = co_await call->visit->ask(std::move(query));
     co_return std::move(reply);
@@ -108,19 +107,17 @@ Task<Outcome<s3::Reply>> call_own(Call* call, const Operation* operation) {
         CO_TRY(check_own_page(*call->head));
     } else {
         s3::Visit::Work work{"console:" + std::string(operation->name), operation->queue};
-        auto entered = co_await call->visit->enter(&call->who(), call->head, std::move(work));
-        CO_TRY(entered);
+        CO_TRY(co_await call->visit->enter(&call->who(), call->head, std::move(work)));
     }
-    auto body = co_await call->visit->read_body(s3::kMaxQueryBytes);
-    CO_TRY(body);
+    CO_TRY_ASSIGN(auto body, co_await call->visit->read_body(s3::kMaxQueryBytes));
     CO_TRY(check_no_arguments_in_url(*call->head));
     if (call->session != nullptr && call->visit->traced() != nullptr) {
-        const auto [bucket, key] = bucket_and_key_of(*call, *body);
+        const auto [bucket, key] = bucket_and_key_of(*call, body);
         call->visit->traced()->note_place(bucket, key);
     }
-    auto reply = co_await operation->perform(operation, call, *body);
+    auto reply = co_await operation->perform(operation, call, body);
     if (!reply && s3::is_audited(*call->context))
-        note_failure(*call, *operation, *body, reply.error());
+        note_failure(*call, *operation, body, reply.error());
     co_return reply;
 }
 
@@ -270,14 +267,14 @@ Door::Answered Door::call_admin(Call* call) {
     const bool has_own_limit = operation != nullptr && !operation->has(admin::kSocketOnly);
     constexpr std::size_t kMostUnverified = 1U
                                             << 20U;  // it is read before its signature is checked
-    auto body = co_await call->visit->read_body(
-        has_own_limit ? std::min(operation->max_body_bytes, kMostUnverified)
-                      : admin::kMaxBodyBytes);
-    CO_TRY(body);
+    CO_TRY_ASSIGN(auto body,
+                  co_await call->visit->read_body(
+                      has_own_limit ? std::min(operation->max_body_bytes, kMostUnverified)
+                                    : admin::kMaxBodyBytes));
     const std::string_view name = operation != nullptr ? operation->name : "Unknown";
     Outcome<s3::VerifiedQuery> query = iam::refuse(iam::kAccessDenied, "");
     if (call->session == nullptr) {
-        query = co_await verify_signed(call, name, *body);
+        query = co_await verify_signed(call, name, body);
     } else if (call->head->header("x-hamster-token")) {  // a ticket is for files only
         CO_TRY_ASSIGN(query, s3::Authenticator::verify_query_in(call->session->caller, *call->head,
                                                                 "", call->visit->request_id()));
@@ -287,11 +284,10 @@ Door::Answered Door::call_admin(Call* call) {
     CO_TRY(query);
     // It does not queue behind clients: an operator must get in when the node is overloaded.
     s3::Visit::Work work{"admin:" + std::string(name)};
-    auto entered = co_await call->visit->enter(&query->identity(), call->head, std::move(work));
-    CO_TRY(entered);
+    CO_TRY(co_await call->visit->enter(&query->identity(), call->head, std::move(work)));
     const std::string_view via = call->session == nullptr ? "signature" : "console";
     auto answer = co_await runtime::run_on(site_->control->executor,
-                                           site_->api->call(&*query, path, std::move(*body), via));
+                                           site_->api->call(&*query, path, std::move(body), via));
     trace_answer(*call, name, answer);
     if (answer.status == iam::kAccessDenied.status) {
         const s3::Changer by{query->head(), query->identity(), query->request_id(), via};

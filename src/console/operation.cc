@@ -29,9 +29,8 @@ Task<Outcome<s3::Reply>> perform_json(const Operation* operation, Call* call, st
     auto request = admin::read_request<Request>(body.empty() ? "{}" : body);
     if (!request) co_return iam::refuse(iam::kValidationError, request.error().context);
     const auto handler = reinterpret_cast<Handler<Request, Answer>>(operation->handler);
-    auto answer = co_await handler(call, std::move(*request));
-    CO_TRY(answer);
-    co_return json_reply(boost::json::serialize(admin::to_json(std::move(*answer))));
+    CO_TRY_ASSIGN(auto answer, co_await handler(call, std::move(*request)));
+    co_return json_reply(boost::json::serialize(admin::to_json(std::move(answer))));
 }
 
 template <class Request, class Answer>

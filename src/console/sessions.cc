@@ -118,8 +118,7 @@ Outcome<> count_attempt(const Call& call, std::string_view key) {
 }
 
 Task<Outcome<Entry>> begin_session(Call* call, s3::SessionClaim claim, KeyIs key) {
-    auto found = co_await key_of(call, claim);
-    CO_TRY_ASSIGN(const s3::VerifiedSession caller, found);
+    CO_TRY_ASSIGN(const s3::VerifiedSession caller, co_await key_of(call, claim));
     const std::uint64_t now_ms = call->now_ms();
     const std::uint64_t key_ends_ms = s3::rights_of(caller.identity()).expires_ms;
     const std::string id = call->site->keys.new_id();
@@ -157,16 +156,14 @@ Task<Outcome<Session>> find_session(const Call* call) {
 
     const s3::SessionClaim claim{record->access_key_id,
                                  base::hex_decode(record->mark).value_or("")};
-    auto before = co_await key_of(call, claim);
-    CO_TRY(before);
-    auto viewed = co_await view_for(call->context, before->identity().rights == nullptr);
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(auto before, co_await key_of(call, claim));
+    CO_TRY_ASSIGN(const meta::View view,
+                  co_await view_for(call->context, before.identity().rights == nullptr));
     CO_TRY_ASSIGN(const bool is_ended, is_signed_out(view, *record));
     if (is_ended) co_return not_signed_in();
     // Only now does this node know of all keys that were revoked elsewhere.
-    auto caller = co_await key_of(call, claim);
-    CO_TRY(caller);
-    co_return Session{std::move(*record), std::move(*caller)};
+    CO_TRY_ASSIGN(auto caller, co_await key_of(call, claim));
+    co_return Session{std::move(*record), std::move(caller)};
 }
 
 Result<bool> is_signed_out(const meta::View& view, const SessionRecord& record) {
@@ -196,10 +193,9 @@ Task<Outcome<bool>> end_session(Call* call) {
         command.mutable_end_session()->set_until_ms(call->session->record.latest_ms);
         command.mutable_end_session()->set_now_ms(call->now_ms());
     }
-    auto answer = co_await metadata->propose(std::move(command));
-    CO_TRY(answer);
+    CO_TRY_ASSIGN(auto answer, co_await metadata->propose(std::move(command)));
     call->log_change("SignOut", call->who());
-    co_return answer->status() == proto::Answer::OK;
+    co_return answer.status() == proto::Answer::OK;
 }
 
 }  // namespace hamster::console

@@ -375,8 +375,7 @@ Task<Result<std::unique_ptr<DiskSet>>> DiskSet::open(runtime::World* process,
                                                      runtime::Drives* drives, SetOptions options) {
     HAMSTER_ASSERT(!options.paths.empty());
     auto set = std::make_unique<DiskSetImpl>(process, drives, std::move(options));
-    auto started = co_await set->start();
-    CO_TRY(started);
+    CO_TRY(co_await set->start());
     co_return std::unique_ptr<DiskSet>(std::move(set));
 }
 

@@ -298,8 +298,7 @@ struct WithHungMount : runtime::Drives {
     std::vector<std::string> mount_points() override { return {"/other"}; }
     Task<Result<void>> search() {
         runtime::sim::Volume& other = scene->machine.volume("/other");
-        auto opened = co_await open("/other", false);
-        CO_TRY_ASSIGN(root, opened);
+        CO_TRY_ASSIGN(root, co_await open("/other", false));
         other.hang();
         runtime::Clock& clock = scene->machine.world().clock;
         const runtime::Time begun = clock.now();

@@ -54,18 +54,16 @@ Task<proto::DiskRecord> ProbeFile::read() {
 }
 
 Task<Result<void>> ProbeFile::open() {
-    auto opened = co_await disk_->open(std::string(kProbeFile), runtime::Disk::Mode::kCreate);
-    CO_TRY(opened);
-    auto named = co_await disk_->sync_dir("");
-    CO_TRY(named);
-    file_ = std::move(*opened);
+    CO_TRY_ASSIGN(auto opened,
+                  co_await disk_->open(std::string(kProbeFile), runtime::Disk::Mode::kCreate));
+    CO_TRY(co_await disk_->sync_dir(""));
+    file_ = std::move(opened);
     co_return Result<void>{};
 }
 
 Task<Result<runtime::TimedWrite>> ProbeFile::write(proto::DiskRecord record) {
     if (file_ == nullptr) {
-        auto opened = co_await open();
-        CO_TRY(opened);
+        CO_TRY(co_await open());
     }
     record.set_sequence(sequence_ + 1);
     const base::Buffer block = block_of(record);

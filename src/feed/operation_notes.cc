@@ -43,9 +43,8 @@ jobs::Step OperationNotes::commit_oldest() {
         oldest->command.set_request_id(std::string(id.view()));
     }
     proto::Command copy = oldest->command;
-    const auto answer = co_await metadata->propose(std::move(copy));
-    CO_TRY(answer);
-    if (answer->status() == proto::Answer::REQUEST_EXPIRED) {
+    CO_TRY_ASSIGN(const auto answer, co_await metadata->propose(std::move(copy)));
+    if (answer.status() == proto::Answer::REQUEST_EXPIRED) {
         oldest->command.clear_request_id();
         co_return fail(Code::kTimeout, "its request has expired");
     }

@@ -29,8 +29,7 @@ jobs::Step trim_old_records(const Context* context) {
     if (!is_due) co_return jobs::Next::idle();
     proto::Command command;
     command.mutable_trim_feed();
-    const auto trimmed = co_await metadata->propose(std::move(command));
-    CO_TRY(trimmed);
+    CO_TRY(co_await metadata->propose(std::move(command)));
     co_return jobs::Next::more().after(context->look_every());
 }
 

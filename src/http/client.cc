@@ -61,8 +61,7 @@ struct Attempt {
             const std::string before = size ? "" : fmt::format("{:x}\r\n", piece.size());
             std::vector<base::Bytes> pieces{base::as_bytes(before), piece,
                                             base::as_bytes(size ? "" : "\r\n")};
-            auto written = co_await write(std::move(pieces));
-            CO_TRY(written);
+            CO_TRY(co_await write(std::move(pieces)));
             if (piece.empty()) break;
             offset += piece.size();
         }
@@ -128,18 +127,16 @@ Task<Result<Response>> Client::open(Request request) {
 }
 
 Task<Result<Answer>> Client::ask(Request request, std::size_t max_body_bytes) {
-    auto opened = co_await open(std::move(request));
-    CO_TRY_ASSIGN(Response response, opened);
+    CO_TRY_ASSIGN(Response response, co_await open(std::move(request)));
     std::string body;
     for (;;) {
-        auto piece = co_await response.read();
-        CO_TRY(piece);
-        if (piece->empty()) co_return Answer{std::move(response.head_), std::move(body)};
-        if (piece->size() > max_body_bytes - body.size()) {
+        CO_TRY_ASSIGN(auto piece, co_await response.read());
+        if (piece.empty()) co_return Answer{std::move(response.head_), std::move(body)};
+        if (piece.size() > max_body_bytes - body.size()) {
             co_return fail(Code::kTooLarge,
                            fmt::format("the answer has more than {} bytes", max_body_bytes));
         }
-        body += base::as_text(*piece);
+        body += base::as_text(piece);
     }
 }
 

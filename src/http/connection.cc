@@ -13,9 +13,8 @@ Task<Result<void>> Connection::read_head(bool may_have_body) {
     while (!parser_.has_head()) {
         CO_TRY_ASSIGN(const AnswerParser::Piece piece, parse());
         if (piece.taken > 0) continue;
-        auto filled = co_await fill();
-        CO_TRY(filled);
-        if (*filled == 0) co_return fail(Code::kClosed, "the connection ended without an answer");
+        CO_TRY_ASSIGN(auto filled, co_await fill());
+        if (filled == 0) co_return fail(Code::kClosed, "the connection ended without an answer");
     }
     co_return Result<void>{};
 }
@@ -23,9 +22,8 @@ Task<Result<void>> Connection::read_head(bool may_have_body) {
 Task<Result<bool>> Connection::is_told_to_continue() {
     constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
     while (input_.size() - used_ <= kStatusAt) {
-        auto filled = co_await fill();
-        CO_TRY(filled);
-        if (*filled == 0) co_return fail(Code::kClosed, "the connection ended without an answer");
+        CO_TRY_ASSIGN(auto filled, co_await fill());
+        if (filled == 0) co_return fail(Code::kClosed, "the connection ended without an answer");
     }
     co_return input_.bytes()[used_ + kStatusAt] == std::byte{'1'};
 }
@@ -72,11 +70,10 @@ Task<Result<std::size_t>> Connection::fill() {
     std::memmove(input_.data(), input_.data() + used_, unused);
     input_.resize(unused);
     used_ = 0;
-    auto read = co_await stream_->read_some(input_.spare());
-    CO_TRY(read);
-    input_.resize(unused + *read);
-    was_answered_ = was_answered_ || *read > 0;
-    co_return *read;
+    CO_TRY_ASSIGN(auto read, co_await stream_->read_some(input_.spare()));
+    input_.resize(unused + read);
+    was_answered_ = was_answered_ || read > 0;
+    co_return read;
 }
 
 }  // namespace hamster::http

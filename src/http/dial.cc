@@ -85,22 +85,21 @@ Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline, 
                   AddressGuard guard) {
     const runtime::Time found_by =
         breaker == nullptr ? deadline : std::min(deadline, world->clock.now() + kBreakableLookup);
-    auto addresses = co_await world->network.resolve(origin.host, origin.port, found_by);
-    CO_TRY(addresses);
+    CO_TRY_ASSIGN(auto addresses,
+                  co_await world->network.resolve(origin.host, origin.port, found_by));
     if (guard) {
-        const Result<void> first = guard(addresses->front());
-        std::erase_if(*addresses, [&guard](const std::string& one) { return !guard(one); });
-        if (addresses->empty()) co_return std::unexpected(first.error());
+        const Result<void> first = guard(addresses.front());
+        std::erase_if(addresses, [&guard](const std::string& one) { return !guard(one); });
+        if (addresses.empty()) co_return std::unexpected(first.error());
     }
-    auto connected = co_await connect_any(world, std::move(*addresses), deadline, breaker);
+    auto connected = co_await connect_any(world, std::move(addresses), deadline, breaker);
     co_return connected;
 }
 
 Task<Dialed> dial_through(runtime::World* world, Proxy proxy, Origin origin, runtime::Time deadline,
                           Breaker* breaker) {
-    auto connected = co_await dial(world, proxy.origin, deadline, breaker);
-    CO_TRY(connected);
-    Connection connection(std::move(*connected));
+    CO_TRY_ASSIGN(auto connected, co_await dial(world, proxy.origin, deadline, breaker));
+    Connection connection(std::move(connected));
     if (breaker != nullptr) connection.keep_watch(breaker->watch(&connection.stream()));
     connection.stream().set_deadline(deadline);
     const std::string head = fmt::format(
@@ -108,10 +107,8 @@ Task<Dialed> dial_through(runtime::World* world, Proxy proxy, Origin origin, run
         origin.host_and_port(),
         proxy.authorization.empty() ? "" : "Proxy-Authorization: " + proxy.authorization + "\r\n");
     std::vector<base::Bytes> pieces{base::as_bytes(head)};
-    auto written = co_await connection.stream().write(std::move(pieces));
-    CO_TRY(written);
-    auto answered = co_await connection.read_head(false);
-    CO_TRY(answered);
+    CO_TRY(co_await connection.stream().write(std::move(pieces)));
+    CO_TRY(co_await connection.read_head(false));
     const unsigned status = connection.head().status;
     if (status / 100 == 2) co_return std::move(connection).into_tunnel();
     co_return fail(

@@ -55,21 +55,18 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
             CO_TRY(work());
         } else {
             // Not in the background: who takes a right away must not wait for an idle moment.
-            auto planned = co_await runtime::run_blocking(pool, work, runtime::WorkKind::kComputes);
-            CO_TRY(planned);
+            CO_TRY(co_await runtime::run_blocking(pool, work, runtime::WorkKind::kComputes));
         }
         if (command.body_case() == proto::Command::BODY_NOT_SET) co_return Outcome<>{};
         if (command.has_change_access()) {
             if (heir) {
-                auto ended = co_await end_old_grants(group, pool, *view, std::move(*heir));
-                CO_TRY(ended);
+                CO_TRY(co_await end_old_grants(group, pool, *view, std::move(*heir)));
             }
             CO_TRY_ASSIGN(*command.mutable_change_access()->mutable_revision(),
                           view->access_revision());
         }
-        auto answer = co_await group->propose(std::move(command));
-        CO_TRY(answer);
-        switch (answer->status()) {
+        CO_TRY_ASSIGN(auto answer, co_await group->propose(std::move(command)));
+        switch (answer.status()) {
             case proto::Answer::OK:
                 if (!note.empty()) LOG_INFO("iam", "{}", note);
                 co_return Outcome<>{};
@@ -77,13 +74,13 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
             case proto::Answer::SECRET_CHANGED:
                 break;
             case proto::Answer::USER_OWNS_BUCKETS:
-                co_return refuse(kDeleteConflict, answer->detail() + ": delete it first");
+                co_return refuse(kDeleteConflict, answer.detail() + ": delete it first");
             case proto::Answer::SITE_READ_ONLY:
-                co_return refuse(kAccessDenied, answer->detail());
+                co_return refuse(kAccessDenied, answer.detail());
             case proto::Answer::NO_SUCH_USER:
                 co_return refuse(kNoSuchEntity, "there is no such user");
             default:
-                co_return fail(Code::kUnavailable, "the change was refused: " + answer->detail());
+                co_return fail(Code::kUnavailable, "the change was refused: " + answer.detail());
         }
     }
     co_return fail(Code::kUnavailable, "users or policies are changed all the time: try again");

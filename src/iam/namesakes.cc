@@ -158,9 +158,8 @@ runtime::Task<Outcome<bool>> end_old_grant(meta::Group* group, OldGrant grant, s
     proto::Caller& caller = *grant.ending.mutable_caller();
     caller.set_operation("EndOldGrants");
     caller.set_details(boost::json::serialize(boost::json::object{{"principal", arn}}));
-    auto answer = co_await group->propose(std::move(grant.ending));
-    CO_TRY(answer);
-    switch (answer->status()) {
+    CO_TRY_ASSIGN(auto answer, co_await group->propose(std::move(grant.ending)));
+    switch (answer.status()) {
         case proto::Answer::OK:
             LOG_INFO("iam", "the new {} does not get the access of the earlier one to the {}", arn,
                      grant.holder);
@@ -171,7 +170,7 @@ runtime::Task<Outcome<bool>> end_old_grant(meta::Group* group, OldGrant grant, s
             co_return false;
         default:
             co_return refuse(kEntityAlreadyExists,
-                             fmt::format("{} ({})", obstacle, answer->detail()));
+                             fmt::format("{} ({})", obstacle, answer.detail()));
     }
 }
 
@@ -292,13 +291,11 @@ runtime::Task<Outcome<>> end_old_grants(meta::Group* group, runtime::BlockingPoo
         if (grants->empty()) co_return Outcome<>{};
         for (OldGrant& grant : *grants) {
             const bool changes_revision = grant.ending.has_change_access();
-            const auto ended = co_await end_old_grant(group, std::move(grant), arn);
-            CO_TRY(ended);
-            if (!*ended) ++lost;
-            if (!*ended || changes_revision) break;
+            CO_TRY_ASSIGN(const auto ended, co_await end_old_grant(group, std::move(grant), arn));
+            if (!ended) ++lost;
+            if (!ended || changes_revision) break;
         }
-        auto viewed = co_await group->view();
-        CO_TRY_ASSIGN(view, viewed);
+        CO_TRY_ASSIGN(view, co_await group->view());
     }
     co_return fail(Code::kUnavailable, "policies are changed all the time: try again");
 }

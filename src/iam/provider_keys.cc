@@ -26,10 +26,9 @@ Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::World* wor
                                          std::string url) {
     if (!*fetch) co_return fail(Code::kUnavailable, "this node sends no requests");
     ProviderQuestion question{.url = url};
-    auto answer = co_await (*fetch)(world, std::move(question));
-    CO_TRY(answer);
-    if (answer->status == 200) co_return std::move(answer->body);
-    co_return fail(Code::kUnavailable, fmt::format("{} answers {}", url, answer->status));
+    CO_TRY_ASSIGN(auto answer, co_await (*fetch)(world, std::move(question)));
+    if (answer.status == 200) co_return std::move(answer.body);
+    co_return fail(Code::kUnavailable, fmt::format("{} answers {}", url, answer.status));
 }
 
 std::string configuration_url(const std::string& issuer) {
@@ -93,12 +92,11 @@ Task<void> ProviderKeys::refresh(Known* known, std::string issuer) {
 }
 
 Task<Result<std::vector<crypto::WebKey>>> ProviderKeys::ask(std::string issuer) {
-    auto configuration = co_await fetch_document(&fetch_, world_, configuration_url(issuer));
-    CO_TRY(configuration);
-    CO_TRY_ASSIGN(const std::string url, key_set_url(*configuration, issuer));
-    auto set = co_await fetch_document(&fetch_, world_, url);
-    CO_TRY(set);
-    co_return parse_key_set(*set);
+    CO_TRY_ASSIGN(auto configuration,
+                  co_await fetch_document(&fetch_, world_, configuration_url(issuer)));
+    CO_TRY_ASSIGN(const std::string url, key_set_url(configuration, issuer));
+    CO_TRY_ASSIGN(auto set, co_await fetch_document(&fetch_, world_, url));
+    co_return parse_key_set(set);
 }
 
 }  // namespace hamster::iam

@@ -131,8 +131,7 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
                                           std::optional<WebToken>* token_out) {
     std::optional<WebToken>& token = *token_out;
     if (operation->about == About::kToken) {
-        auto verified = co_await verified_token(query);
-        CO_TRY_ASSIGN(token, verified);
+        CO_TRY_ASSIGN(token, co_await verified_token(query));
     } else {
         CO_TRY(check_signed(*query, *operation));
     }
@@ -168,16 +167,14 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
     };
     meta::OnBehalf asked(
         group, caller_of_query(*query, *operation, token ? &*token : nullptr, *context_, true));
-    auto changed = co_await change(&asked, pool, std::move(plan), &query->identity());
-    CO_TRY(changed);
+    CO_TRY(co_await change(&asked, pool, std::move(plan), &query->identity()));
     co_await outwait_stop(&context_->world->clock, resumed_ms);
     if (!operation->is_of_sts() || done.new_access_key.empty()) co_return done;
     // A key that was revoked meanwhile may be back under its id, with another secret. The temporary
     // key would then work, so nobody gets it.
-    auto after = co_await group->view();
-    CO_TRY(after);
+    CO_TRY_ASSIGN(auto after, co_await group->view());
     s3::Identity fresh;
-    CO_TRY(s3::confirm_key(context, *after, query->identity(), &fresh));
+    CO_TRY(s3::confirm_key(context, after, query->identity(), &fresh));
     co_return done;
 }
 
@@ -187,8 +184,7 @@ Task<Outcome<WebToken>> Service::verified_token(const s3::VerifiedQuery* query) 
     auto view = co_await context_->metadata->view();
     CO_TRY(view);
     CO_TRY_ASSIGN(Entity provider, provider_of(*view, token));
-    auto verified = co_await providers_.verify(&token, std::move(provider));
-    CO_TRY(verified);
+    CO_TRY(co_await providers_.verify(&token, std::move(provider)));
     co_return token;
 }
 

@@ -31,10 +31,9 @@ class KeyProgram final : public crypto::KeyWrapper {
         co_return fail(Code::kInvalid, path_ + " wrap printed nothing, or more than 8192 bytes");
     }
     Task<Result<crypto::Key256>> unwrap(runtime::World* world, std::string wrapped) override {
-        auto text = co_await run(world, "unwrap", std::move(wrapped));
-        CO_TRY(text);
-        auto key = crypto::parse_key_text(*text);
-        OPENSSL_cleanse(text->data(), text->size());
+        CO_TRY_ASSIGN(auto text, co_await run(world, "unwrap", std::move(wrapped)));
+        auto key = crypto::parse_key_text(text);
+        OPENSSL_cleanse(text.data(), text.size());
         if (!key) co_return fail(Code::kInvalid, path_ + " unwrap printed no key of 32 bytes");
         co_return *key;
     }

@@ -215,8 +215,7 @@ Task<Result<KeyRing::Opened>> KeyRing::unwrap(proto::MasterKey::Version version)
 
 Task<Result<void>> KeyRing::try_sample(std::string sample) const {
     HAMSTER_ASSERT(wrappers_.present != nullptr);
-    const auto opened = co_await wrappers_.present->unwrap(control_, std::move(sample));
-    CO_TRY(opened);
+    CO_TRY(co_await wrappers_.present->unwrap(control_, std::move(sample)));
     co_return Result<void>{};
 }
 
@@ -269,9 +268,7 @@ Task<Result<void>> KeyRing::unlock(meta::View view, std::string master,
     for (const auto& version : key.versions()) {
         if (version.number() != number || is_open(version)) continue;
         HAMSTER_ASSERT(control_ != nullptr);
-        const auto unlocked =
-            co_await runtime::run_on(control_->executor, unlock_here(master, version));
-        CO_TRY(unlocked);
+        CO_TRY(co_await runtime::run_on(control_->executor, unlock_here(master, version)));
     }
     co_return Result<void>{};
 }
@@ -354,10 +351,9 @@ std::string KeyRing::locked(const meta::View& view) const {
 
 Task<Result<proto::PutMasterKey>> KeyRing::wrap_outside(crypto::Key256 key) {
     crypto::KeyWrapper& wrapper = *wrappers_.present;
-    auto wrapped = co_await crypto::wrap_and_verify(&wrapper, control_, key);
-    CO_TRY(wrapped);
+    CO_TRY_ASSIGN(auto wrapped, co_await crypto::wrap_and_verify(&wrapper, control_, key));
     proto::PutMasterKey put;
-    put.set_sealed(std::move(*wrapped));
+    put.set_sealed(std::move(wrapped));
     put.set_outside(wrapper.name());
     co_return put;
 }
@@ -377,8 +373,7 @@ Task<Result<proto::Answer>> KeyRing::add_version(std::string name, std::uint32_t
     const crypto::Key256 key = random_->key();
     std::optional<proto::PutMasterKey> outside;
     if (wrappers_.present != nullptr) {
-        auto wrapped = co_await runtime::run_on(control_->executor, wrap_outside(key));
-        CO_TRY_ASSIGN(outside, wrapped);
+        CO_TRY_ASSIGN(outside, co_await runtime::run_on(control_->executor, wrap_outside(key)));
     }
     std::function<proto::Command()> make = [this, key, outside, name, number] {
         proto::Command command;
@@ -402,8 +397,7 @@ Task<Result<void>> KeyRing::prepare(meta::View view, std::string master) {
         auto unlocked = co_await unlock(std::move(view), std::move(master));
         co_return unlocked;
     }
-    auto made = co_await add_version("", 1);
-    CO_TRY_ASSIGN(const proto::Answer answer, made);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await add_version("", 1));
     const bool is_there = answer.status() == proto::Answer::OK ||
                           answer.status() == proto::Answer::MASTER_KEY_CHANGED;  // by another node
     if (!is_there) co_return fail(Code::kConflict, answer.detail());
@@ -414,11 +408,9 @@ Task<Result<void>> KeyRing::prepare(meta::View view, std::string master) {
 }
 
 Task<Result<void>> KeyRing::create(std::string name, meta::Group* through) {
-    auto viewed = co_await metadata_->view();
-    CO_TRY(viewed);
-    CO_TRY(check_stays_outside(*viewed, "", wrappers_));
-    auto made = co_await add_version(name, 1, through);
-    CO_TRY_ASSIGN(const proto::Answer answer, made);
+    CO_TRY_ASSIGN(auto viewed, co_await metadata_->view());
+    CO_TRY(check_stays_outside(viewed, "", wrappers_));
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await add_version(name, 1, through));
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     if (answer.status() == proto::Answer::MASTER_KEY_CHANGED) {
         co_return fail(Code::kAlreadyExists, shown(name) + " exists already");
@@ -427,8 +419,7 @@ Task<Result<void>> KeyRing::create(std::string name, meta::Group* through) {
 }
 
 Task<Result<void>> KeyRing::rotate(std::string name, bool is_lost, meta::Group* through) {
-    auto viewed = co_await metadata_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await metadata_->view());
     CO_TRY_ASSIGN(const proto::MasterKey key, find(view, name));
     CO_TRY(check_stays_outside(view, name, wrappers_));
     for (const auto& version : key.versions()) {
@@ -439,9 +430,9 @@ Task<Result<void>> KeyRing::rotate(std::string name, bool is_lost, meta::Group* 
                        fmt::format("{} stored bodies need {}. {}", version.bodies(),
                                    unlocked.error().context, advice_on_locked_key(name)));
     }
-    auto made =
-        co_await add_version(std::move(name), key.versions().rbegin()->number() + 1, through);
-    CO_TRY_ASSIGN(const proto::Answer answer, made);
+    CO_TRY_ASSIGN(
+        const proto::Answer answer,
+        co_await add_version(std::move(name), key.versions().rbegin()->number() + 1, through));
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     co_return fail(Code::kConflict, answer.detail());
 }

@@ -34,10 +34,9 @@ class KeyVault final : public crypto::KeyWrapper {
     }
     Task<Result<crypto::Key256>> unwrap(runtime::World* world, std::string wrapped) override {
         json::object body{{"ciphertext", std::move(wrapped)}};
-        auto text = co_await ask(world, "decrypt", std::move(body), "plaintext");
-        CO_TRY(text);
-        auto key = crypto::parse_key_text(*text);
-        OPENSSL_cleanse(text->data(), text->size());
+        CO_TRY_ASSIGN(auto text, co_await ask(world, "decrypt", std::move(body), "plaintext"));
+        auto key = crypto::parse_key_text(text);
+        OPENSSL_cleanse(text.data(), text.size());
         co_return key;
     }
 

@@ -150,10 +150,9 @@ Task<Result<VaultAnswer>> VaultApi::ask(runtime::World* world, std::string token
 
 Task<Result<VaultAnswer>> VaultApi::ask_transit(runtime::World* world, std::string operation,
                                                 json::object body) {
-    auto present = co_await token(world);
-    CO_TRY(present);
+    CO_TRY_ASSIGN(auto present, co_await token(world));
     std::string path = fmt::format("{}/{}/{}", settings_.mount, operation, settings_.key);
-    auto answer = co_await ask(world, std::move(*present), std::move(path), std::move(body));
+    auto answer = co_await ask(world, std::move(present), std::move(path), std::move(body));
     co_return answer;
 }
 

@@ -71,23 +71,22 @@ Task<Result<bool>> VaultToken::read_token(runtime::World* world) {
 }
 
 Task<Result<void>> VaultToken::look(runtime::World* world) {
-    auto answer = co_await api_->ask(world, token_, "auth/token/lookup-self", std::nullopt);
-    CO_TRY(answer);
-    if (answer->status == 200) {
-        note_facts(*answer, &world->clock);
-    } else if (answer->refusal().code == Code::kUnavailable) {
-        co_return std::unexpected(answer->refusal());
+    CO_TRY_ASSIGN(auto answer,
+                  co_await api_->ask(world, token_, "auth/token/lookup-self", std::nullopt));
+    if (answer.status == 200) {
+        note_facts(answer, &world->clock);
+    } else if (answer.refusal().code == Code::kUnavailable) {
+        co_return std::unexpected(answer.refusal());
     } else {
         // A token without the policy `default` gets the same 403 as one that has ended. But only
         // the first gets as far as the complaint about a ciphertext that is none.
         json::object nothing{{"ciphertext", "vault:v1:"}};
-        auto tried = co_await api_->ask_transit(world, "decrypt", std::move(nothing));
-        CO_TRY(tried);
-        if (tried->status != 400 && tried->status != 200) {
-            co_return std::unexpected(tried->refusal());
+        CO_TRY_ASSIGN(auto tried, co_await api_->ask_transit(world, "decrypt", std::move(nothing)));
+        if (tried.status != 400 && tried.status != 200) {
+            co_return std::unexpected(tried.refusal());
         }
     }
-    is_hidden_ = answer->status != 200;
+    is_hidden_ = answer.status != 200;
     if (counts_uses_ || !lease_->is_renewal_due(steady_seconds(&world->clock))) {
         co_return Result<void>{};
     }
@@ -98,12 +97,12 @@ Task<Result<void>> VaultToken::look(runtime::World* world) {
 Task<Result<void>> VaultToken::renew(runtime::World* world) {
     json::object body{{"increment", fmt::format("{}s", lease_->increment_s())}};
     const std::int64_t asked_s = steady_seconds(&world->clock);
-    auto answer = co_await api_->ask(world, token_, "auth/token/renew-self", std::move(body));
-    CO_TRY(answer);
-    if (answer->status == 200) {
-        lease_->note_renewal(vault_number(answer->find("auth", "lease_duration")), asked_s);
-    } else if (answer->refusal().code == Code::kUnavailable) {
-        co_return std::unexpected(answer->refusal());
+    CO_TRY_ASSIGN(auto answer,
+                  co_await api_->ask(world, token_, "auth/token/renew-self", std::move(body)));
+    if (answer.status == 200) {
+        lease_->note_renewal(vault_number(answer.find("auth", "lease_duration")), asked_s);
+    } else if (answer.refusal().code == Code::kUnavailable) {
+        co_return std::unexpected(answer.refusal());
     } else {
         lease_->note_renewal_refused(asked_s);
     }

@@ -39,12 +39,9 @@ runtime::Task<Result<std::unique_ptr<Store>>> open_memory(runtime::World* world,
 
 runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* world, std::string dir,
                                                    Options options) {
-    auto made = co_await world->disk.make_dir(dir);
-    CO_TRY(made);
+    CO_TRY(co_await world->disk.make_dir(dir));
     const std::size_t slash = dir.rfind('/');
-    auto synced =
-        co_await world->disk.sync_dir(slash == std::string::npos ? "" : dir.substr(0, slash));
-    CO_TRY(synced);
+    CO_TRY(co_await world->disk.sync_dir(slash == std::string::npos ? "" : dir.substr(0, slash)));
     const std::string path = world->disk.real_path(dir);
     if (path.empty()) {
         co_return co_await open_memory(world, std::move(dir), options);
@@ -54,8 +51,8 @@ runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* world, std::s
     auto work = [world, path, options, drive = world->disk.drive_of(dir)] {
         return open_rocksdb(world, path, options, nullptr, drive);
     };
-    auto opened = co_await runtime::run_blocking(&world->pool, std::move(work));
-    CO_TRY_ASSIGN(std::unique_ptr<Store> store, opened);
+    CO_TRY_ASSIGN(std::unique_ptr<Store> store,
+                  co_await runtime::run_blocking(&world->pool, std::move(work)));
     co_return cached_store(checked_store(std::move(store)), row_bytes);
 }
 

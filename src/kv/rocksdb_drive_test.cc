@@ -24,8 +24,7 @@ struct StoreOnDrive {
     }
     Task<Result<void>> open_store() {
         const Options small{.write_buffer_bytes = 64 << 10};
-        auto opened = co_await kv::open(world.get(), "kv", small);
-        CO_TRY_ASSIGN(store, opened);
+        CO_TRY_ASSIGN(store, co_await kv::open(world.get(), "kv", small));
         co_return Result<void>();
     }
     [[nodiscard]] Result<void> put(int round) const {

@@ -312,8 +312,7 @@ std::string table_name(std::uint64_t number) { return fmt::format("{:06}.sst", n
 runtime::Task<Result<void>> write_manifest(runtime::Disk* disk, std::string dir,
                                            std::string manifest) {
     const std::string path = dir + "/" + std::string(kCopiedManifest);
-    auto written = co_await runtime::write_file(disk, path, std::move(manifest));
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(disk, path, std::move(manifest)));
     co_return co_await runtime::write_file(disk, dir + "/CURRENT", std::string(kCopiedCurrent));
 }
 

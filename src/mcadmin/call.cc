@@ -116,10 +116,9 @@ Task<Outcome<boost::json::value>> Call::ask(const admin::Operation* operation,
 Task<Outcome<std::string>> Call::open_body() const {
     if (has_plain_bodies(*this)) co_return body;
     if (auto recipe = crypto::recipe_of_box(body)) {
-        auto derived = co_await derived_key(this, std::move(*recipe));
-        CO_TRY(derived);
-        if (auto text = crypto::open_box(*derived, body)) {
-            body_key = *derived;
+        CO_TRY_ASSIGN(auto derived, co_await derived_key(this, std::move(*recipe)));
+        if (auto text = crypto::open_box(derived, body)) {
+            body_key = derived;
             co_return std::move(*text);
         }
     }

@@ -65,9 +65,9 @@ struct Call {
     template <class Parts, class Request, class Answer>
     runtime::Task<iam::Outcome<Answer>> ask(admin::Handler<Parts, Request, Answer> handler,
                                             Request request) const {
-        auto json = co_await ask(&admin::operation_of(handler), admin::to_json(std::move(request)));
-        CO_TRY(json);
-        CO_TRY_ASSIGN(Answer answer, admin::from_json<Answer>(*json));
+        CO_TRY_ASSIGN(auto json, co_await ask(&admin::operation_of(handler),
+                                              admin::to_json(std::move(request))));
+        CO_TRY_ASSIGN(Answer answer, admin::from_json<Answer>(json));
         co_return answer;
     }
 };

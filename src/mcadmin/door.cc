@@ -72,8 +72,7 @@ std::unexpected<iam::Fault> refuse_stranger(const Call& call, const Route& route
 Answered run_signed(Call* call, const Route* route) {
     // As in our own admin API, it does not queue behind clients.
     s3::Visit::Work work{logged_name_of(*route)};
-    auto entered = co_await call->visit->enter(&call->who(), call->head, std::move(work));
-    CO_TRY(entered);
+    CO_TRY(co_await call->visit->enter(&call->who(), call->head, std::move(work)));
     CO_TRY(check_route_parameters(*route, *call->head));
     auto body = co_await call->visit->read_body(admin::kMaxBodyBytes);
     CO_TRY_ASSIGN(call->body, body);

@@ -35,24 +35,20 @@ Task<Result<std::vector<std::string>>> list_or_none(runtime::Disk* disk, std::st
 // Into a folder inside meta/, which may be a disk of its own.
 Task<Result<void>> move_aside(runtime::Disk* disk) {
     const std::string meta(kMetaDir);
-    auto made = co_await disk->make_dir(meta);
-    CO_TRY(made);
-    auto listed = co_await disk->list(meta);
-    CO_TRY_ASSIGN(std::vector<std::string> names, listed);
-    auto listed_top = co_await disk->list("");
-    CO_TRY_ASSIGN(const std::vector<std::string> top, listed_top);
+    CO_TRY(co_await disk->make_dir(meta));
+    CO_TRY_ASSIGN(std::vector<std::string> names, co_await disk->list(meta));
+    CO_TRY_ASSIGN(const std::vector<std::string> top, co_await disk->list(""));
     std::string aside;
     std::string checkpoints;
     for (int n = 1;; ++n) {
         aside = fmt::format("{}{}", kAside, n);
         checkpoints = fmt::format("{}.{}", kCheckpointsDir, aside);
         // An interrupted move is finished in its folder: a log is of no use apart from its store.
-        auto there = co_await list_or_none(disk, fmt::format("{}/{}", meta, aside));
-        CO_TRY(there);
+        CO_TRY_ASSIGN(auto there, co_await list_or_none(disk, fmt::format("{}/{}", meta, aside)));
         const auto is_in_the_way = [&names](const std::string& name) {
             return name == kSettledFile || has_name(names, name);
         };
-        if (!has_name(top, checkpoints) && std::ranges::none_of(*there, is_in_the_way)) break;
+        if (!has_name(top, checkpoints) && std::ranges::none_of(there, is_in_the_way)) break;
     }
     std::erase_if(names, [](const std::string& name) {
         return name.starts_with(kAside) || name == "lost+found";
@@ -67,8 +63,7 @@ Task<Result<void>> move_aside(runtime::Disk* disk) {
         CO_TRY(done);
         LOG_WARN("node", "the metadata that this node had is kept in {}/", folder);
     }
-    auto synced = co_await disk->sync_dir(meta);
-    CO_TRY(synced);
+    CO_TRY(co_await disk->sync_dir(meta));
     if (!has_name(top, kCheckpointsDir)) co_return Result<void>{};
     auto moved = co_await disk->rename(std::string(kCheckpointsDir), checkpoints);
     co_return moved;
@@ -81,28 +76,24 @@ void forget_floor(proto::Epoch* epoch) {
 
 // A node that has joined and never run has no metadata either.
 Task<Result<bool>> has_lost_metadata(runtime::Disk* disk, bool is_newcomer) {
-    auto names = co_await list_or_none(disk, std::string(kMetaDir));
-    CO_TRY(names);
-    if (has_name(*names, kNeverRunFile)) {
+    CO_TRY_ASSIGN(auto names, co_await list_or_none(disk, std::string(kMetaDir)));
+    if (has_name(names, kNeverRunFile)) {
         auto removed = co_await disk->remove(fmt::format("{}/{}", kMetaDir, kNeverRunFile));
         if (removed) removed = co_await disk->sync_dir(std::string(kMetaDir));
         CO_TRY(removed);
         co_return false;
     }
-    auto has = co_await has_metadata(disk);
-    CO_TRY(has);
-    if (*has || !is_newcomer) co_return !*has;
-    auto top = co_await disk->list("");
-    CO_TRY(top);
-    co_return has_name(*top, kSavedFlagsFile);
+    CO_TRY_ASSIGN(auto has, co_await has_metadata(disk));
+    if (has || !is_newcomer) co_return !has;
+    CO_TRY_ASSIGN(auto top, co_await disk->list(""));
+    co_return has_name(top, kSavedFlagsFile);
 }
 
 }  // namespace
 
 Task<Result<bool>> has_metadata(runtime::Disk* disk) {
-    auto names = co_await list_or_none(disk, std::string(kMetaDir));
-    CO_TRY(names);
-    co_return std::ranges::any_of(*names, [](const std::string& name) {
+    CO_TRY_ASSIGN(auto names, co_await list_or_none(disk, std::string(kMetaDir)));
+    co_return std::ranges::any_of(names, [](const std::string& name) {
         return name == "log" || name == "vote" || name.starts_with("store");
     });
 }
@@ -127,16 +118,13 @@ Task<Result<proto::Epoch>> set_metadata_aside(runtime::Disk* disk, Identity* ide
 }
 
 Task<Result<proto::Epoch>> prepare_epoch(runtime::Disk* disk, Identity* identity, bool has_others) {
-    auto loaded = co_await cluster::load_epoch(disk);
-    CO_TRY_ASSIGN(proto::Epoch epoch, loaded);
+    CO_TRY_ASSIGN(proto::Epoch epoch, co_await cluster::load_epoch(disk));
     if (epoch.state() == proto::Epoch::RETURNING) co_return epoch;
     if (epoch.state() == proto::Epoch::TAKING_PART) {
-        auto verdict = co_await meta::read_verdict(disk, std::string(kMetaDir));
-        CO_TRY(verdict);
-        auto is_lost = co_await has_lost_metadata(disk, identity->is_newcomer);
-        CO_TRY(is_lost);
-        if (*verdict) forget_floor(&epoch);
-        if (*verdict || !*is_lost) co_return epoch;
+        CO_TRY_ASSIGN(auto verdict, co_await meta::read_verdict(disk, std::string(kMetaDir)));
+        CO_TRY_ASSIGN(auto is_lost, co_await has_lost_metadata(disk, identity->is_newcomer));
+        if (verdict) forget_floor(&epoch);
+        if (verdict || !is_lost) co_return epoch;
         if (!has_others) {
             co_return base::fail_with_advice(Code::kCorrupt, Reason::kMetadataDamaged,
                                              "there is no metadata in meta/: it is missing from "

@@ -36,15 +36,12 @@ Task<Result<bool>> can_rejoin(runtime::World* control, DiskOptions disks,
     // A start from such a disk would be a recovery of its own, which the others could follow.
     if (!left || left->has_disk_of_lone_node) co_return false;
     runtime::Disk* const disk = &left->drive->disk();
-    auto identity = co_await claim_data_dir(disk);
-    CO_TRY(identity);
-    auto credentials = co_await cluster::load_credentials(disk, std::move(unsealer));
-    CO_TRY(credentials);
-    auto epoch = co_await cluster::load_epoch(disk);
-    CO_TRY(epoch);
+    CO_TRY_ASSIGN(auto identity, co_await claim_data_dir(disk));
+    CO_TRY_ASSIGN(auto credentials, co_await cluster::load_credentials(disk, std::move(unsealer)));
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(disk));
     runtime::World world = runtime::world_on(*control, left->drive.get());
     const auto others =
-        co_await cluster::survey(&world, identity->node, *credentials, *epoch, left->members);
+        co_await cluster::survey(&world, identity.node, credentials, epoch, left->members);
     co_return std::ranges::any_of(others, &cluster::Surveyed::knows_leader);
 }
 
@@ -92,19 +89,18 @@ Task<Result<void>> BlockedMember::take_metadata_of_others(Error error) {
     const bool is_damaged = error.reason == Reason::kMetadataDamaged && !has_rejoined_;
     if (!is_damaged && !has_too_few_disks(error)) co_return Result<void>{};
     runtime::World* const control = process_->control;
-    auto is_safe = co_await can_rejoin(control, options_->disks, unsealer_of(control, *options_));
-    CO_TRY(is_safe);
-    if (!*is_safe) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto is_safe,
+                  co_await can_rejoin(control, options_->disks, unsealer_of(control, *options_)));
+    if (!is_safe) co_return Result<void>{};
     LOG_WARN(
         "node",
         "the other members have a leader: this node takes their metadata, and keeps its shards");
     base::reached(is_damaged ? "node.rejoins-after-damage" : "node.rejoins-without-disks");
     pauses_ = 1;
     if (!is_damaged) co_return co_await accept_lost_disks(*process_, *options_);
-    auto set = co_await disks::DiskSet::open(control, process_->drives,
-                                             set_options(control, options_->disks));
-    CO_TRY(set);
-    auto rejoined = co_await rejoin((*set)->world());
+    CO_TRY_ASSIGN(auto set, co_await disks::DiskSet::open(control, process_->drives,
+                                                          set_options(control, options_->disks)));
+    auto rejoined = co_await rejoin(set->world());
     has_rejoined_ = rejoined.has_value();
     co_return rejoined;
 }

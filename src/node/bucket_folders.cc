@@ -88,10 +88,9 @@ Task<Result<std::vector<NewDiskTop>>> look_at_tops(const DiskOptions* disks) {
         auto drive = co_await disks->drives->open(path, false);
         if (!drive) continue;  // who opens the disks makes it, or says what is wrong
         (*drive)->guard(disks->hangs_after);
-        auto top = co_await look_at_top(disks, std::move(*drive));
-        CO_TRY(top);
-        if (top->is_taken) co_return std::vector<NewDiskTop>();
-        tops.push_back(std::move(*top));
+        CO_TRY_ASSIGN(auto top, co_await look_at_top(disks, std::move(*drive)));
+        if (top.is_taken) co_return std::vector<NewDiskTop>();
+        tops.push_back(std::move(top));
     }
     co_return tops;
 }
@@ -123,9 +122,8 @@ Task<bool> has_folders_to_set_aside(DiskOptions disks) {
 }
 
 Task<Result<void>> set_folders_aside(DiskOptions disks) {
-    const auto tops = co_await look_at_tops(&disks);
-    CO_TRY(tops);
-    for (const NewDiskTop& top : *tops) {
+    CO_TRY_ASSIGN(const auto tops, co_await look_at_tops(&disks));
+    for (const NewDiskTop& top : tops) {
         for (const std::string& name : top.folders) {
             auto moved = co_await set_folder_aside(top.drive.get(), name);
             if (!moved) co_await put_folders_back(disks);

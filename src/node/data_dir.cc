@@ -182,13 +182,11 @@ Error no_node_error(std::string_view facts) {
 }
 
 Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) {
-    auto listed = co_await names_in(disk);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await names_in(disk));
     // Nothing is written, not even a lock, where there is no node.
     if (!has_identity(names)) co_return std::unexpected(not_a_node(names));
     CO_TRY(take_lock(disk));
-    auto restored = co_await restore_from_spares(disk);
-    CO_TRY(restored);
+    CO_TRY(co_await restore_from_spares(disk));
     auto text = co_await runtime::read_file(disk, std::string(kFormatFile), kMaxFormatBytes);
     if (!text && text.error().code == Code::kTooLarge)
         co_return std::unexpected(damaged("too long"));
@@ -210,8 +208,7 @@ Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) 
 }
 
 Task<Result<void>> note_format(runtime::Disk* disk, Identity identity) {
-    auto dropped = co_await drop_spare(disk, std::string(kFormatFile));
-    CO_TRY(dropped);
+    CO_TRY(co_await drop_spare(disk, std::string(kFormatFile)));
     co_return co_await runtime::write_file(disk, std::string(kFormatFile),
                                            format_identity(identity));
 }
@@ -220,8 +217,7 @@ namespace {
 
 // Takes the lock of a directory that is empty or half-made; answers what is in it.
 Task<Result<std::vector<std::string>>> claim_empty(runtime::Disk* disk) {
-    auto listed = co_await names_in(disk);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await names_in(disk));
     if (holds(names, kFormatFile)) {
         co_return fail(Code::kAlreadyExists,
                        "this data directory is initialised already and not empty: start it with "
@@ -236,26 +232,23 @@ Task<Result<std::vector<std::string>>> claim_empty(runtime::Disk* disk) {
                         "one; nothing has been changed",
                         name));
     }
-    auto made = co_await disk->make_dir("");
-    CO_TRY(made);
+    CO_TRY(co_await disk->make_dir(""));
     CO_TRY(take_lock(disk));
     co_return names;
 }
 
 // The identity that an interrupted start chose, or `fresh`, noted.
 Task<Result<Identity>> begin(runtime::Disk* disk, Identity fresh, std::uint32_t known) {
-    auto claimed = co_await claim_empty(disk);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, claimed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await claim_empty(disk));
     if (holds(names, kFoundingFile)) {
-        auto text = co_await runtime::read_file(disk, std::string(kFoundingFile), kMaxFormatBytes);
-        CO_TRY_ASSIGN(const std::string content, text);
+        CO_TRY_ASSIGN(
+            const std::string content,
+            co_await runtime::read_file(disk, std::string(kFoundingFile), kMaxFormatBytes));
         CO_TRY_ASSIGN(Identity begun, parse_identity(content, known));
         begun.format = std::max(begun.format, fresh.format);
         fresh = begun;
     }
-    auto written =
-        co_await runtime::write_file(disk, std::string(kFoundingFile), format_identity(fresh));
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(disk, std::string(kFoundingFile), format_identity(fresh)));
     co_return fresh;
 }
 
@@ -270,36 +263,29 @@ Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top) {
         }
     }
     for (; !paths.empty(); paths.pop_back()) {
-        auto removed = co_await disk->remove(paths.back());
-        CO_TRY(removed);
+        CO_TRY(co_await disk->remove(paths.back()));
     }
     co_return Result<void>{};
 }
 
 Task<Result<bool>> claim_if_unmade(runtime::Disk* disk) {
-    auto listed = co_await names_in(disk);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await names_in(disk));
     const bool has_stores = holds(names, kMetaDir) || holds(names, kShardsDir);
     if (holds(names, kFormatFile) || (has_stores && !holds(names, kFoundingFile))) co_return false;
-    auto claimed = co_await claim_empty(disk);
-    CO_TRY(claimed);
+    CO_TRY(co_await claim_empty(disk));
     co_return true;
 }
 
 // kFoundingFile goes last: without it, the rest would not count as unfinished.
 Task<Result<void>> discard_unfinished(runtime::Disk* disk) {
-    auto claimed = co_await claim_empty(disk);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, claimed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await claim_empty(disk));
     if (!holds(names, kFoundingFile)) co_return Result<void>{};
     for (const std::string& name : names) {
         if (is_nothing(name) || name == kFoundingFile) continue;
-        auto removed = co_await remove_tree(disk, name);
-        CO_TRY(removed);
+        CO_TRY(co_await remove_tree(disk, name));
     }
-    auto emptied = co_await disk->sync_dir("");
-    CO_TRY(emptied);
-    auto removed = co_await disk->remove(std::string(kFoundingFile));
-    CO_TRY(removed);
+    CO_TRY(co_await disk->sync_dir(""));
+    CO_TRY(co_await disk->remove(std::string(kFoundingFile)));
     auto synced = co_await disk->sync_dir("");
     co_return synced;
 }
@@ -330,14 +316,11 @@ Task<Result<Identity>> begin_join(runtime::World* world, base::ClusterId cluster
 
 Task<Result<void>> finish_init(runtime::Disk* disk, Identity identity, bool is_forming) {
     if (is_forming) {
-        auto marked = co_await runtime::write_file(disk, std::string(kFormingFile), "");
-        CO_TRY(marked);
+        CO_TRY(co_await runtime::write_file(disk, std::string(kFormingFile), ""));
     }
-    auto written =
-        co_await runtime::write_file(disk, std::string(kFoundingFile), format_identity(identity));
-    CO_TRY(written);
-    auto renamed = co_await disk->rename(std::string(kFoundingFile), std::string(kFormatFile));
-    CO_TRY(renamed);
+    CO_TRY(
+        co_await runtime::write_file(disk, std::string(kFoundingFile), format_identity(identity)));
+    CO_TRY(co_await disk->rename(std::string(kFoundingFile), std::string(kFormatFile)));
     auto synced = co_await disk->sync_dir("");
     co_return synced;
 }

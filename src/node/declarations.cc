@@ -227,8 +227,7 @@ Task<Result<void>> Declarations::apply(const Declared* one) {
         // A node that joins later must not bring back a revoked key, just as a restart must not.
         CO_TRY_ASSIGN(const bool is_late, was_set_up_before(node_->facts.node, *wanted, *viewed));
         const std::string lines = is_late ? marks_ + mark : marks_;
-        const auto noted = co_await note(lines);
-        CO_TRY(noted);
+        CO_TRY(co_await note(lines));
     }
     const bool is_known = !mark.empty() && marks_.contains(mark);
     if (meta::is_second_site(site) || meta::has_stepped_down(site)) {
@@ -237,16 +236,12 @@ Task<Result<void>> Declarations::apply(const Declared* one) {
         LOG_WARN("node", "this site follows another one, and does not apply {}: do that there",
                  one->source);
     } else if (is_known) {
-        const auto announced = co_await announce(wanted.get(), one->source, false);
-        CO_TRY(announced);
-        const auto revisited = co_await revisit(wanted.get(), one->source);
-        CO_TRY(revisited);
+        CO_TRY(co_await announce(wanted.get(), one->source, false));
+        CO_TRY(co_await revisit(wanted.get(), one->source));
     } else {
-        const auto applied = co_await apply_new(*wanted, one, *viewed);
-        CO_TRY(applied);
+        CO_TRY(co_await apply_new(*wanted, one, *viewed));
     }
-    const auto has_keys_noted = co_await note_keys(wanted.get());
-    CO_TRY(has_keys_noted);
+    CO_TRY(co_await note_keys(wanted.get()));
     if (is_known || mark.empty()) co_return Result<void>{};
     auto noted = co_await note(present_marks() + mark);
     co_return noted;
@@ -258,14 +253,12 @@ Task<Result<void>> Declarations::apply_new(transfer::Declaration wanted, const D
         return SeenKeys(node_->facts.node, marks_)
             .leave_out_ended(view, *node_->identities, &wanted);
     };
-    const auto ended =
-        co_await runtime::run_blocking(&node_->control->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY(ended);
-    const auto announced = co_await announce(&wanted, one->source, !one->fingerprint.empty());
-    CO_TRY(announced);
+    CO_TRY_ASSIGN(const auto ended, co_await runtime::run_blocking(&node_->control->pool, work,
+                                                                   runtime::WorkKind::kComputes));
+    CO_TRY(co_await announce(&wanted, one->source, !one->fingerprint.empty()));
     auto changed = co_await change(&wanted, one->source, one->lists_others);
     CO_TRY(changed);
-    for (const std::string& id : *ended) {
+    for (const std::string& id : ended) {
         LOG_WARN("node",
                  "{}: the key {} was revoked or has another secret now, and a start does not undo "
                  "that. Take it out of the file, or give it a new secret and run `hamster apply`",
@@ -280,10 +273,9 @@ Task<Result<void>> Declarations::note_keys(const transfer::Declaration* wanted) 
     const auto viewed = co_await node_->metadata->view();
     if (!viewed) co_return fail(Code::kUnavailable, viewed.error().context);
     auto work = [&] { return SeenKeys(node_->facts.node, marks_).new_lines(*viewed, *wanted); };
-    const auto lines =
-        co_await runtime::run_blocking(&node_->control->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY(lines);
-    auto noted = co_await note(marks_ + *lines);
+    CO_TRY_ASSIGN(const auto lines, co_await runtime::run_blocking(&node_->control->pool, work,
+                                                                   runtime::WorkKind::kComputes));
+    auto noted = co_await note(marks_ + lines);
     co_return noted;
 }
 
@@ -321,8 +313,7 @@ Task<Result<void>> Declarations::announce(const transfer::Declaration* wanted, s
         // One that is refused changes nothing, so the mark of the earlier one holds.
         admin::WholeCall call(node_);
         const admin::ApplyRequest request{.source = std::move(source), .dry_run = true};
-        const auto tried = co_await admin::apply_declaration(&call, wanted, request);
-        CO_TRY(tried);
+        CO_TRY(co_await admin::apply_declaration(&call, wanted, request));
     }
     std::string lines = is_new ? present_marks() : marks_;
     for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
@@ -346,9 +337,8 @@ Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std
     admin::WholeCall call(node_);
     call.asked = &asked;
     const admin::ApplyRequest request{.source = source};
-    const auto applied = co_await admin::apply_declaration(&call, wanted, request);
-    CO_TRY(applied);
-    for (const admin::AppliedChange& one : applied->changes) {
+    CO_TRY_ASSIGN(const auto applied, co_await admin::apply_declaration(&call, wanted, request));
+    for (const admin::AppliedChange& one : applied.changes) {
         LOG_INFO("node", "{}: {} {}", source, one.is_new ? "added" : "changed", one.thing.text());
         if (one.is_new && one.thing.kind == "key" && has_feed_forgotten(node_->metadata->here())) {
             LOG_WARN("node",
@@ -357,12 +347,11 @@ Task<Result<void>> Declarations::change(const transfer::Declaration* wanted, std
                      source, one.thing.name);
         }
     }
-    if (lists_others && !applied->not_named.empty()) {
+    if (lists_others && !applied.not_named.empty()) {
         LOG_INFO("node", "{} does not name these, and they stay: {}", source,
-                 list_of_things(applied->not_named));
+                 list_of_things(applied.not_named));
     }
-    for (const std::string& warning : applied->warnings)
-        LOG_WARN("node", "{}: {}", source, warning);
+    for (const std::string& warning : applied.warnings) LOG_WARN("node", "{}: {}", source, warning);
     co_return Result<void>{};
 }
 

@@ -75,8 +75,7 @@ jobs::Step FirstBuckets::take_new_folders() {
 
 Task<Result<void>> FirstBuckets::make_all() {
     while (!left_.empty()) {
-        auto made = co_await make(left_.front());
-        CO_TRY(made);
+        CO_TRY(co_await make(left_.front()));
         left_.erase(left_.begin());
     }
     co_return co_await make_of_folders();
@@ -88,8 +87,7 @@ Task<Result<void>> FirstBuckets::make_of_folders() {
     CO_TRY(view);
     CO_TRY_ASSIGN(const proto::ClusterSettings settings, view->settings());
     for (; settings.has_folders_as_buckets() && !folders_.empty(); folders_.pop_back()) {
-        auto made = co_await make(folders_.back().bucket);
-        CO_TRY_ASSIGN(const bool exists, made);
+        CO_TRY_ASSIGN(const bool exists, co_await make(folders_.back().bucket));
         staying_.insert(folders_.back().path);
         if (!exists) continue;
         const auto removed = co_await remove_bucket_folder(folders_.back());
@@ -112,8 +110,7 @@ Task<Result<bool>> FirstBuckets::make(std::string name) {
     const base::BucketId id{base::uuid_v7(metadata_->stamp_now(), random)};
     CO_TRY_ASSIGN(proto::Command command,
                   s3::ops::plan_bucket_of_root(*view, name, options_->s3.region, id));
-    auto proposed = co_await metadata_->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await metadata_->propose(std::move(command)));
     if (answer.status() == proto::Answer::OK) {
         LOG_INFO("node", "made the bucket {}", name);
     } else if (answer.status() != proto::Answer::BUCKET_ALREADY_OWNED_BY_YOU &&

@@ -126,11 +126,9 @@ Task<Result<void>> Newcomer::get_in() {
         auto joined = co_await join(*std::move(invitation));
         if (joined || !is_worth_retry(joined.error())) co_return joined;
         if (joined.error().code == Code::kDenied) {  // its id may be spent
-            auto cleared = co_await discard_unfinished(&control_->disk);
-            CO_TRY(cleared);
+            CO_TRY(co_await discard_unfinished(&control_->disk));
         }
-        auto paused = co_await pause_after(std::move(joined).error());
-        CO_TRY(paused);
+        CO_TRY(co_await pause_after(std::move(joined).error()));
     }
 }
 
@@ -178,8 +176,7 @@ Options Newcomer::own_options() const {
 Task<Result<Invitation>> Newcomer::ask_for_token(cluster::JoinPeers join) {
     auto begun = co_await begin_join(control_, join.cluster, options_.meta.level);
     if (!begun && begun.error().code == Code::kAlreadyExists) {
-        auto cleared = co_await discard_unfinished(&control_->disk);
-        CO_TRY(cleared);
+        CO_TRY(co_await discard_unfinished(&control_->disk));
         begun = co_await begin_join(control_, join.cluster, options_.meta.level);
     }
     CO_TRY(begun);
@@ -202,14 +199,12 @@ Task<Result<Invitation>> Newcomer::ask_for_token(cluster::JoinPeers join) {
 }
 
 Task<Result<void>> Newcomer::found() {
-    auto cleared = co_await discard_unfinished(&control_->disk);
-    CO_TRY(cleared);
-    auto made = co_await init_data_dir(control_, keys_, own_options());
-    CO_TRY(made);
+    CO_TRY(co_await discard_unfinished(&control_->disk));
+    CO_TRY_ASSIGN(auto made, co_await init_data_dir(control_, keys_, own_options()));
     LOG_INFO("node",
              "all peers are empty: founded cluster {}. Copy {} from the data directory to a safe "
              "place",
-             made->cluster.hex(), kSecretFile);
+             made.cluster.hex(), kSecretFile);
     co_return Result<void>{};
 }
 
@@ -218,10 +213,9 @@ Task<Result<void>> Newcomer::join(Invitation invitation) {
     options.replaces = invitation.replaces;
     // Without this node the cluster would not form, or not get its redundancy back.
     if (invitation.is_forming || !invitation.replaces.empty()) options.accepts_less = true;
-    auto joined =
-        co_await join_data_dir(control_, keys_, std::move(options), std::move(invitation.token));
-    CO_TRY(joined);
-    LOG_INFO("node", "joined cluster {} as node {}", joined->cluster.hex(), joined->node.hex());
+    CO_TRY_ASSIGN(auto joined, co_await join_data_dir(control_, keys_, std::move(options),
+                                                      std::move(invitation.token)));
+    LOG_INFO("node", "joined cluster {} as node {}", joined.cluster.hex(), joined.node.hex());
     if (!invitation.replaces.empty()) {
         LOG_WARN("node",
                  "the data directory was empty: this node takes the place of node {}, and restores "
@@ -235,8 +229,7 @@ Task<Result<void>> Newcomer::join(Invitation invitation) {
 
 Task<Result<void>> form_data_dir(runtime::World* control, crypto::KeySource* keys,
                                  Options options) {
-    auto claimed = co_await claim_if_unmade(&control->disk);
-    CO_TRY_ASSIGN(const bool is_unmade, claimed);
+    CO_TRY_ASSIGN(const bool is_unmade, co_await claim_if_unmade(&control->disk));
     if (!is_unmade) co_return Result<void>{};
     Newcomer newcomer(control, keys, std::move(options));
     auto done = co_await newcomer.run();
@@ -251,9 +244,8 @@ Forming::Forming(runtime::World* control, crypto::KeySource* keys, const Options
 }
 
 Task<Result<void>> Forming::load() {
-    auto names = co_await control_->disk.list("");
-    CO_TRY(names);
-    is_forming_ = std::ranges::find(*names, kFormingFile) != names->end();
+    CO_TRY_ASSIGN(auto names, co_await control_->disk.list(""));
+    is_forming_ = std::ranges::find(names, kFormingFile) != names.end();
     co_return Result<void>{};
 }
 
@@ -268,15 +260,11 @@ Task<Result<void>> Forming::wait(cluster::Cluster* cluster, objects::DataPath* d
         co_return checked;
     }
     if (!base::planted(base::Bug::kServesUnformed)) {
-        auto formed = co_await wait_for_peers(cluster, identity);
-        CO_TRY(formed);
-        auto laid_out = co_await wait_for_layout(data_path);
-        CO_TRY(laid_out);
+        CO_TRY(co_await wait_for_peers(cluster, identity));
+        CO_TRY(co_await wait_for_layout(data_path));
     }
-    auto removed = co_await control_->disk.remove(std::string(kFormingFile));
-    CO_TRY(removed);
-    auto synced = co_await control_->disk.sync_dir("");
-    CO_TRY(synced);
+    CO_TRY(co_await control_->disk.remove(std::string(kFormingFile)));
+    CO_TRY(co_await control_->disk.sync_dir(""));
     is_forming_ = false;
     co_return Result<void>{};
 }
@@ -288,10 +276,9 @@ Task<Result<void>> Forming::wait_for_layout(objects::DataPath* data_path) {
     while (key_) {  // else it serves as it is
         auto renewed = co_await data_path->renew_layout();
         if (renewed) break;
-        auto paused = co_await waiting.pause(
+        CO_TRY(co_await waiting.pause(
             "the cluster has formed. This node waits for its layout: " + renewed.error().context,
-            kBetweenRounds);
-        CO_TRY(paused);
+            kBetweenRounds));
     }
     co_return Result<void>{};
 }
@@ -315,14 +302,13 @@ Task<Result<void>> Forming::check_peers(cluster::Cluster* cluster, Identity iden
         auto heard = co_await asker.ask_all(peers.addresses);
         const std::string stranger = cluster::who_serves_another(identity.cluster, heard);
         if (stranger.empty()) break;
-        auto paused = co_await waiting.pause(
+        CO_TRY(co_await waiting.pause(
             fmt::format(
                 "this node has a store of its own, and its peer {} belongs to another "
                 "cluster. Stores cannot be merged: move the one that you do not need aside, or "
                 "start this node without -peers",
                 stranger),
-            kBetweenRounds);
-        CO_TRY(paused);
+            kBetweenRounds));
     }
     co_return Result<void>{};
 }
@@ -360,8 +346,7 @@ Task<Result<void>> Forming::wait_for_peers(cluster::Cluster* cluster, Identity i
                 why = "all peers have joined, but " + status.error().context;
             }
         }
-        auto paused = co_await waiting.pause(std::move(why), kBetweenRounds);
-        CO_TRY(paused);
+        CO_TRY(co_await waiting.pause(std::move(why), kBetweenRounds));
     }
 }
 

@@ -27,31 +27,26 @@ Task<Result<std::uint32_t>> read_format(runtime::Disk* disk) {
 
 // The node may be running, or another release of it: only this file is touched.
 Task<Result<std::uint32_t>> hold_level(runtime::World* control, bool is_held) {
-    auto before = co_await read_format(&control->disk);
-    CO_TRY(before);
+    CO_TRY_ASSIGN(auto before, co_await read_format(&control->disk));
     if (!is_held) {
         auto removed = co_await control->disk.remove(std::string(kHoldFile));
         if (!removed && removed.error().code != Code::kNotFound) {
             co_return std::unexpected(std::move(removed).error());
         }
-        auto synced = co_await control->disk.sync_dir("");
-        CO_TRY(synced);
-        co_return *before;
+        CO_TRY(co_await control->disk.sync_dir(""));
+        co_return before;
     }
-    auto written = co_await runtime::write_file(&control->disk, std::string(kHoldFile),
-                                                std::string(kHoldText));
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(&control->disk, std::string(kHoldFile),
+                                        std::string(kHoldText)));
     // Only now is it sure that the node has not agreed meanwhile.
-    auto after = co_await read_format(&control->disk);
-    CO_TRY(after);
-    if (*after < meta::kLevel) co_return *after;
-    auto removed = co_await control->disk.remove(std::string(kHoldFile));
-    CO_TRY(removed);
+    CO_TRY_ASSIGN(auto after, co_await read_format(&control->disk));
+    if (after < meta::kLevel) co_return after;
+    CO_TRY(co_await control->disk.remove(std::string(kHoldFile)));
     co_return fail(Code::kPrecondition,
                    fmt::format("the node has agreed to level {0} already, the newest that this "
                                "release knows: releases before {1} cannot use its data any more. "
                                "To {1} and later ones you can go back without a hold",
-                               *after, meta::release_of(meta::kLevel)));
+                               after, meta::release_of(meta::kLevel)));
 }
 
 }  // namespace hamster::node

@@ -33,8 +33,7 @@ proto::ClusterInfo cluster_info(const Identity& identity) {
 
 // An init that was interrupted may have left a log without its first command.
 Task<Result<void>> make_sure_it_is_founded(meta::Group* group, Identity identity) {
-    auto viewed = co_await group->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await group->view());
     auto cluster = view.cluster();
     if (cluster) {
         if (cluster->cluster_id() == identity.cluster.view()) co_return Result<void>{};
@@ -43,8 +42,7 @@ Task<Result<void>> make_sure_it_is_founded(meta::Group* group, Identity identity
     if (cluster.error().code != Code::kNotFound) co_return std::unexpected(cluster.error());
     proto::Command command;
     *command.mutable_found_cluster()->mutable_info() = cluster_info(identity);
-    auto proposed = co_await group->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
 }
@@ -55,8 +53,7 @@ Task<Result<void>> make_sure_of_level(meta::Replica* group, std::uint32_t level)
     proto::Command command;
     command.mutable_raise_level()->set_level(level);
     command.mutable_raise_level()->set_release(std::string(meta::release_of(level)));
-    auto proposed = co_await group->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
 }
@@ -73,8 +70,7 @@ Task<Result<void>> set_first_settings(meta::Group* group, bool is_like_minio) {
     settings->set_allows_public_policies(is_like_minio);
     settings->set_drops_first_slash(is_like_minio);
     settings->set_has_folders_as_buckets(is_like_minio);
-    auto proposed = co_await group->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
 }
@@ -85,22 +81,18 @@ Task<Result<void>> set_first_profile(meta::Group* group, std::string profile) {
     if (layout.pinned() == profile) co_return Result<void>{};
     proto::Command command;
     command.mutable_set_profile()->set_pinned(profile);
-    auto proposed = co_await group->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
 }
 
 // What `hamster encrypt` does, before the first object comes.
 Task<Result<void>> encrypt_from_the_start(meta::Group* group, keys::KeyRing* ring) {
-    auto viewed = co_await group->view();
-    CO_TRY(viewed);
-    auto prepared = co_await ring->prepare(*viewed);
-    CO_TRY(prepared);
+    CO_TRY_ASSIGN(auto viewed, co_await group->view());
+    CO_TRY(co_await ring->prepare(viewed));
     proto::Command command;
     command.mutable_set_encryption()->mutable_encryption()->set_is_on(true);
-    auto proposed = co_await group->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
 }
@@ -112,9 +104,9 @@ Task<Result<void>> found_meta(runtime::World* control, crypto::KeySource* keys, 
     const proto::ClusterInfo info = cluster_info(identity);
     options.meta.cluster = identity.cluster;
     options.meta.self = identity.node;
-    auto opened =
-        co_await meta::open_group(control, std::string(kMetaDir), options.meta, &info, &metrics);
-    CO_TRY_ASSIGN(const std::unique_ptr<meta::Replica> group, opened);
+    CO_TRY_ASSIGN(
+        const std::unique_ptr<meta::Replica> group,
+        co_await meta::open_group(control, std::string(kMetaDir), options.meta, &info, &metrics));
     auto founded = co_await make_sure_it_is_founded(group.get(), identity);
     if (founded && (has_labels(options) || identity.is_like_minio))
         founded = co_await make_sure_of_level(group.get(), options.meta.level);
@@ -140,11 +132,9 @@ Task<Result<std::unique_ptr<cluster::Secrets>>> found_secret(runtime::World* con
     runtime::Disk* const disk = &control->disk;
     const auto old = co_await cluster::read_secret_file(disk, std::string(kSecretFile));
     if (!old && old.error().code == Code::kNotFound) {
-        const auto sealing = co_await first_sealing(control, keys, options);
-        CO_TRY(sealing);
-        auto stored = co_await cluster::Secrets::store(
-            disk, cluster::make_secret_file(keys, sealing->key, keys->key()), std::nullopt);
-        CO_TRY(stored);
+        CO_TRY_ASSIGN(const auto sealing, co_await first_sealing(control, keys, options));
+        CO_TRY(co_await cluster::Secrets::store(
+            disk, cluster::make_secret_file(keys, sealing.key, keys->key()), std::nullopt));
     }
     auto secrets = co_await cluster::Secrets::load(disk, keys, unsealer_of(control, *options));
     if (secrets && (*secrets)->is_locked())
@@ -156,9 +146,9 @@ Task<Result<void>> found_shards(runtime::World* control, const Options* options)
     if (has_labels(*options))
         co_return Result<void>{};  // each disk gets its store when it is opened
     base::Metrics metrics;
-    auto opened =
-        co_await shards::Store::open(control, std::string(kShardsDir), options->shards, &metrics);
-    CO_TRY_ASSIGN(const std::unique_ptr<shards::Store> store, opened);
+    CO_TRY_ASSIGN(
+        const std::unique_ptr<shards::Store> store,
+        co_await shards::Store::open(control, std::string(kShardsDir), options->shards, &metrics));
     co_await store->stop();
     co_return Result<void>{};
 }
@@ -231,27 +221,19 @@ Result<proto::Node> describe_self(runtime::World* control, const Options& option
 Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource* keys,
                                      Options options) {
     CO_TRY(options.may_found);
-    auto begun = co_await begin_init(control, options.meta.level);
-    CO_TRY_ASSIGN(Identity identity, begun);
+    CO_TRY_ASSIGN(Identity identity, co_await begin_init(control, options.meta.level));
     identity.is_like_minio = options.founds_like_minio;
     if (options.fit_to_disk) {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control->disk.space());
         fit_to_disk(&options, space.total_bytes);
     }
-    auto secrets = co_await found_secret(control, keys, &options);
-    CO_TRY(secrets);
+    CO_TRY_ASSIGN(auto secrets, co_await found_secret(control, keys, &options));
     CO_TRY_ASSIGN(proto::Node self, describe_self(control, options, identity.node, nullptr));
     prefer_name_of_host(options, &self);
-    auto saved = co_await save_first_host(&control->disk, self, options.host);
-    CO_TRY(saved);
-    auto meta_founded =
-        co_await found_meta(control, keys, options, identity, secrets->get(), std::move(self));
-    CO_TRY(meta_founded);
-    auto shards_founded = co_await found_shards(control, &options);
-    CO_TRY(shards_founded);
-    auto finished =
-        co_await finish_init(&control->disk, identity, !options.peers.addresses.empty());
-    CO_TRY(finished);
+    CO_TRY(co_await save_first_host(&control->disk, self, options.host));
+    CO_TRY(co_await found_meta(control, keys, options, identity, secrets.get(), std::move(self)));
+    CO_TRY(co_await found_shards(control, &options));
+    CO_TRY(co_await finish_init(&control->disk, identity, !options.peers.addresses.empty()));
     co_return identity;
 }
 
@@ -272,21 +254,17 @@ Task<Result<void>> keep_welcome(runtime::World* control, crypto::KeySource* keys
     const auto to_file = [keys, &sealing](const crypto::Key256& secret) {
         return cluster::make_secret_file(keys, sealing.key, secret);
     };
-    auto secrets = co_await cluster::Secrets::store(disk, to_file(welcome.secret),
-                                                    welcome.other_secret.transform(to_file));
-    CO_TRY(secrets);
-    auto inherited = co_await inherit_provenance(disk, welcome.acquaintances.provenance());
-    CO_TRY(inherited);
+    CO_TRY(co_await cluster::Secrets::store(disk, to_file(welcome.secret),
+                                            welcome.other_secret.transform(to_file)));
+    CO_TRY(co_await inherit_provenance(disk, welcome.acquaintances.provenance()));
     welcome.acquaintances.clear_provenance();
     welcome.acquaintances.clear_is_like_minio();
     proto::Epoch epoch;
     epoch.mutable_steps()->Swap(welcome.acquaintances.mutable_epoch());
     if (!epoch.steps().empty()) {
-        auto noted = co_await cluster::store_epoch(disk, std::move(epoch));
-        CO_TRY(noted);
+        CO_TRY(co_await cluster::store_epoch(disk, std::move(epoch)));
     }
-    auto known = co_await cluster::store_acquaintances(disk, std::move(welcome.acquaintances));
-    CO_TRY(known);
+    CO_TRY(co_await cluster::store_acquaintances(disk, std::move(welcome.acquaintances)));
     cluster::Credentials credentials{std::move(welcome.ca), std::move(welcome.certificate),
                                      std::move(key), std::move(welcome.other_ca)};
     auto stored =
@@ -299,8 +277,8 @@ Task<Result<void>> keep_welcome(runtime::World* control, crypto::KeySource* keys
 Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource* keys,
                                      Options options, std::string token) {
     CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(token));
-    auto begun = co_await begin_join(control, decoded.terms.cluster, options.meta.level);
-    CO_TRY_ASSIGN(Identity identity, begun);
+    CO_TRY_ASSIGN(Identity identity,
+                  co_await begin_join(control, decoded.terms.cluster, options.meta.level));
     if (options.fit_to_disk) {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control->disk.space());
         fit_to_disk(&options, space.total_bytes);
@@ -315,13 +293,10 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     cluster::KeySealing sealing = first.value_or(cluster::KeySealing{});
     const cluster::Unsealer unsealer = unsealer_of(control, options);
     if (!unsealer.root_pairs.empty()) sealing.root = unsealer.root_pairs.front();
-    auto key = co_await cluster::load_or_create_key(control, keys, unsealer, sealing);
-    CO_TRY(key);
+    CO_TRY_ASSIGN(auto key, co_await cluster::load_or_create_key(control, keys, unsealer, sealing));
     // All that can fail here comes before the token is shown.
-    auto shards_founded = co_await found_shards(control, &options);
-    CO_TRY(shards_founded);
-    auto made = co_await control->disk.make_dir(std::string(kMetaDir));
-    CO_TRY(made);
+    CO_TRY(co_await found_shards(control, &options));
+    CO_TRY(co_await control->disk.make_dir(std::string(kMetaDir)));
     auto saved = co_await save_first_host(&control->disk, self, options.host);
     if (saved && !options.host.empty()) {
         saved = co_await runtime::write_file(&control->disk,
@@ -329,13 +304,13 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
     }
     CO_TRY(saved);
     cluster::JoinWishes wishes{options.replaces, !options.accepts_less};
-    auto joined = co_await cluster::join(control, decoded, *key, self, wishes);
+    auto joined = co_await cluster::join(control, decoded, key, self, wishes);
     // A member may have the name of the host. Any other reason for the refusal comes again.
     if (!joined && joined.error().code == Code::kDenied && self.name() != fallback_name) {
         self.set_name(fallback_name);
         saved = co_await save_first_host(&control->disk, self, options.host);
         CO_TRY(saved);
-        joined = co_await cluster::join(control, decoded, *key, std::move(self), std::move(wishes));
+        joined = co_await cluster::join(control, decoded, key, std::move(self), std::move(wishes));
     }
     CO_TRY(joined);
     if (!joined->survives_less.empty()) LOG_WARN("cluster", "{}", joined->survives_less);
@@ -352,11 +327,8 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
         co_return fail(Code::kUnsupported, "the cluster needs a later release than this one");
     }
     if (identity.format < meta::kSealsFilesFrom) sealing = {};
-    auto kept = co_await keep_welcome(control, keys, std::move(*joined), *key, std::move(sealing));
-    CO_TRY(kept);
-    auto finished =
-        co_await finish_init(&control->disk, identity, !options.peers.addresses.empty());
-    CO_TRY(finished);
+    CO_TRY(co_await keep_welcome(control, keys, std::move(*joined), key, std::move(sealing)));
+    CO_TRY(co_await finish_init(&control->disk, identity, !options.peers.addresses.empty()));
     co_return identity;
 }
 

@@ -44,11 +44,9 @@ Task<bool> is_needed_for_majority(runtime::Disk* disk, base::NodeId self) {
 
 Task<Result<bool>> wait_for_other_leader(runtime::World* control, const Options* options,
                                          base::NodeId self, proto::Acquaintances known) {
-    auto credentials =
-        co_await cluster::load_credentials(&control->disk, unsealer_of(control, *options));
-    CO_TRY(credentials);
-    auto epoch = co_await cluster::load_epoch(&control->disk);
-    CO_TRY(epoch);
+    CO_TRY_ASSIGN(auto credentials, co_await cluster::load_credentials(
+                                        &control->disk, unsealer_of(control, *options)));
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
     std::map<base::NodeId, proto::Node> nodes;
     for (const proto::Node& node : known.nodes()) {
         if (const auto id = base::NodeId::from_bytes(node.node_id())) nodes[*id] = node;
@@ -57,7 +55,7 @@ Task<Result<bool>> wait_for_other_leader(runtime::World* control, const Options*
     auto paused = co_await waiting.pause("", kLeaderRemembered);
     const runtime::Time deadline = control->clock.now() + kOthersStartWithin;
     while (paused && control->clock.now() < deadline) {
-        const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
+        const auto others = co_await cluster::survey(control, self, credentials, epoch, nodes);
         if (std::ranges::any_of(others, &cluster::Surveyed::knows_leader)) co_return true;
         paused = co_await waiting.pause("", kSurveyEvery);
     }
@@ -72,23 +70,20 @@ Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, const Options
     runtime::Disk* const disk = &control->disk;
     const std::string lost = co_await find_lost_file(disk);
     if (lost.empty()) co_return Result<void>{};
-    auto known = co_await cluster::load_acquaintances(disk);
-    CO_TRY(known);
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(disk));
     const bool is_needed = co_await is_needed_for_majority(disk, identity->node);
-    if (known->nodes_size() <= 1 || is_needed) co_return Result<void>{};
+    if (known.nodes_size() <= 1 || is_needed) co_return Result<void>{};
     LOG_ERROR(
         "node",
         "{} is damaged. Once the other nodes have a leader, this one gets their metadata, and "
         "keeps its shards. Check the disk",
         lost);
     base::reached("node.lost-vote-waits-for-leader");
-    auto is_led = co_await wait_for_other_leader(control, options, identity->node, *known);
-    CO_TRY(is_led);
-    if (!*is_led) co_return Result<void>{};
-    auto rejoined = co_await rejoin(control);
-    CO_TRY(rejoined);
-    auto claimed = co_await claim_data_dir(disk);
-    CO_TRY_ASSIGN(*identity, claimed);
+    CO_TRY_ASSIGN(auto is_led,
+                  co_await wait_for_other_leader(control, options, identity->node, known));
+    if (!is_led) co_return Result<void>{};
+    CO_TRY(co_await rejoin(control));
+    CO_TRY_ASSIGN(*identity, co_await claim_data_dir(disk));
     co_return Result<void>{};
 }
 

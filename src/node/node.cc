@@ -201,29 +201,20 @@ class NodeImpl final : public Node {
 };
 
 Task<Result<void>> NodeImpl::start() {
-    auto claimed = co_await claim_data_dir(&control_->disk, options_.meta.level);
-    CO_TRY_ASSIGN(identity_, claimed);
-    auto whole = co_await check_inventory(&control_->disk, options_.shards.accept_lost_segments);
-    CO_TRY(whole);
-    auto admin = co_await open_admin();
-    CO_TRY(admin);
-    auto metadata = co_await open_metadata();
-    CO_TRY(metadata);
+    CO_TRY_ASSIGN(identity_, co_await claim_data_dir(&control_->disk, options_.meta.level));
+    CO_TRY(co_await check_inventory(&control_->disk, options_.shards.accept_lost_segments));
+    CO_TRY(co_await open_admin());
+    CO_TRY(co_await open_metadata());
     const bool has_no_log = group_->driver().core().reached_at_start().index.value == 0;
-    auto marks = co_await declarations_.open(&control_->disk, has_no_log);
-    CO_TRY(marks);
+    CO_TRY(co_await declarations_.open(&control_->disk, has_no_log));
     co_await remove_inventory(&control_->disk);
-    auto stores = co_await open_stores();
-    CO_TRY(stores);
-    auto clustered = co_await open_cluster();
-    CO_TRY(clustered);
+    CO_TRY(co_await open_stores());
+    CO_TRY(co_await open_cluster());
     recorder_->start(&upkeep_);
     open_control();
     disks_->start(&cluster_chores_);
-    auto formed = co_await forming_.wait(cluster_.get(), data_path_.get(), identity_);
-    CO_TRY(formed);
-    auto laid_out = co_await disks_->wait_for_first_layout(data_path_.get());
-    CO_TRY(laid_out);
+    CO_TRY(co_await forming_.wait(cluster_.get(), data_path_.get(), identity_));
+    CO_TRY(co_await disks_->wait_for_first_layout(data_path_.get()));
     co_await refresh_spares(&control_->disk);
     first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_, identity_);
     co_await first_buckets_->start(&cluster_chores_);
@@ -232,10 +223,8 @@ Task<Result<void>> NodeImpl::start() {
     CO_TRY(declared);
     if (options_.shards.accept_lost_segments) co_await note_loss_accepted(&control_->disk);
     co_await histories_.start(&cluster_chores_, secrets_->ring());
-    auto fronts = co_await open_fronts();
-    CO_TRY(fronts);
-    auto console = co_await open_console();
-    CO_TRY(console);
+    CO_TRY(co_await open_fronts());
+    CO_TRY(co_await open_console());
     feed_->start();
     transfers_->start();
     checks_->start(&cluster_chores_);
@@ -273,17 +262,16 @@ Task<Result<cluster::Credentials>> NodeImpl::open_credentials(bool has_others) {
     if (loaded.error().code == Code::kUnavailable && !has_others)
         co_return co_await cluster::provisional_credentials(&control_->disk, keys_, identity_.node);
     if (loaded.error().code != Code::kNotFound || identity_.is_newcomer) co_return loaded;
-    auto founded = co_await found_trust();
-    CO_TRY(founded);
+    CO_TRY(co_await found_trust());
     co_return co_await cluster::load_credentials(&control_->disk, unsealer);
 }
 
 // A node that was founded before there were clusters becomes the first member of one.
 Task<Result<void>> NodeImpl::found_trust() {
     CO_TRY_ASSIGN(proto::Node self, describe_self(control_, options_, identity_.node, nullptr));
-    auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
-                                           &metrics_);
-    CO_TRY_ASSIGN(const std::unique_ptr<meta::Replica> alone, group);
+    CO_TRY_ASSIGN(const std::unique_ptr<meta::Replica> alone,
+                  co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
+                                            &metrics_));
     auto founded =
         co_await cluster::found_trust(control_, keys_, alone.get(), secrets_->ring(),
                                       cluster::KeySealing{}, identity_.cluster, std::move(self));
@@ -312,32 +300,26 @@ Task<Result<void>> NodeImpl::open_metadata() {
     }
     co_await bays_.prepare(identity_.node);
     options_.meta.make_room = [this] { return bays_.make_room(std::nullopt); };
-    auto secrets =
-        co_await cluster::Secrets::load(&control_->disk, keys_, unsealer_of(control_, options_));
-    CO_TRY_ASSIGN(secrets_, secrets);
-    auto acquaintances = co_await cluster::load_acquaintances(&control_->disk);
-    CO_TRY(acquaintances);
-    auto examined = co_await examine_files(&*acquaintances);
-    CO_TRY(examined);
+    CO_TRY_ASSIGN(secrets_, co_await cluster::Secrets::load(&control_->disk, keys_,
+                                                            unsealer_of(control_, options_)));
+    CO_TRY_ASSIGN(auto acquaintances, co_await cluster::load_acquaintances(&control_->disk));
+    CO_TRY(co_await examine_files(&acquaintances));
     options_.meta.cluster = identity_.cluster;
     options_.meta.self = identity_.node;
     options_.meta.checkpoints.dir = kCheckpointsDir;
     options_.meta.checkpoints.are_vital = [this] { return has_labels(options_); };
     auto settled = co_await settle_staleness(control_, &options_, &identity_);
     if (!settled) co_return std::unexpected(name_damaged_metadata(std::move(settled).error()));
-    auto rejoined = co_await rejoin_if_vote_is_lost(control_, &options_, &identity_);
-    CO_TRY(rejoined);
-    auto epoch =
-        co_await prepare_epoch(&control_->disk, &identity_, acquaintances->nodes_size() > 1);
-    CO_TRY(epoch);
-    options_.meta.floor = {epoch->floor_index()};
+    CO_TRY(co_await rejoin_if_vote_is_lost(control_, &options_, &identity_));
+    CO_TRY_ASSIGN(auto epoch, co_await prepare_epoch(&control_->disk, &identity_,
+                                                     acquaintances.nodes_size() > 1));
+    options_.meta.floor = {epoch.floor_index()};
     options_.meta.is_newcomer = identity_.is_newcomer;
-    auto loaded = co_await open_credentials(acquaintances->nodes_size() > 1);
-    CO_TRY(loaded);
+    CO_TRY_ASSIGN(auto loaded, co_await open_credentials(acquaintances.nodes_size() > 1));
     const cluster::Links::Loops loops{io_, options_.body_links, &metrics_};
     cluster_ = std::make_unique<cluster::Cluster>(control_, &runner_, loops, keys_, secrets_.get(),
-                                                  identity_.node, std::move(*loaded),
-                                                  std::move(*acquaintances), std::move(*epoch));
+                                                  identity_.node, std::move(loaded),
+                                                  std::move(acquaintances), std::move(epoch));
     cluster_->attach(&copy_guard_);
     options_.meta.wire = cluster_->wire();
     options_.meta.copy_mark = [this] { return copy_guard_.mark(); };
@@ -351,11 +333,9 @@ Task<Result<void>> NodeImpl::open_metadata() {
     }
     if (identity_.format < group_->level()) {  // a file from an older backup
         identity_.format = group_->level();
-        auto noted = co_await note_format(&control_->disk, identity_);
-        CO_TRY(noted);
+        CO_TRY(co_await note_format(&control_->disk, identity_));
     }
-    auto begun = co_await begin_epoch();
-    CO_TRY(begun);
+    CO_TRY(co_await begin_epoch());
     co_await attach_metadata();
     if (!cluster_->has_secret() && !secrets_->is_locked() && group_->driver().is_alone()) {
         co_return base::fail_with_advice(
@@ -376,12 +356,10 @@ Task<Result<void>> NodeImpl::open_metadata() {
 
 // If a recovery has left a verdict, the Raft group has applied it by now.
 Task<Result<void>> NodeImpl::begin_epoch() {
-    auto verdict = co_await meta::read_verdict(&control_->disk, std::string(kMetaDir));
-    CO_TRY(verdict);
-    if (!*verdict) co_return Result<void>{};
-    auto begun =
-        co_await cluster_->homecoming().begin_epoch({(*verdict)->id(), (*verdict)->at_ms()});
-    CO_TRY(begun);
+    CO_TRY_ASSIGN(auto verdict,
+                  co_await meta::read_verdict(&control_->disk, std::string(kMetaDir)));
+    if (!verdict) co_return Result<void>{};
+    CO_TRY(co_await cluster_->homecoming().begin_epoch({verdict->id(), verdict->at_ms()}));
     auto forgotten = co_await meta::forget_verdict(&control_->disk, std::string(kMetaDir));
     co_return forgotten;
 }
@@ -405,8 +383,8 @@ Task<Result<void>> NodeImpl::open_stores() {
     key_watch_->start(&key_chores_);
     options_.objects.keys = ring_.get();
     group_->watch_identities([this] { identities_->note_change(); });
-    auto rescued = co_await meta::rescued_to(&control_->disk, std::string(kMetaDir));
-    CO_TRY_ASSIGN(backend_.facts.restored_to_ms, rescued);
+    CO_TRY_ASSIGN(backend_.facts.restored_to_ms,
+                  co_await meta::rescued_to(&control_->disk, std::string(kMetaDir)));
     options_.reconcile.keeps_unknown_shards =
         backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
     options_.reconcile.outlet = copy_guard_.outlet();
@@ -424,8 +402,7 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.objects.remote = cluster_->remote();
     data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), nullptr,
                                                      options_.objects, &metrics_);
-    auto opened = co_await bays_.open(group_.get(), data_path_.get());
-    CO_TRY(opened);
+    CO_TRY(co_await bays_.open(group_.get(), data_path_.get()));
     std::vector<runtime::Executor> loops;
     loops.reserve(io_.size());
     for (const runtime::World* world : io_) loops.push_back(world->executor);
@@ -458,10 +435,8 @@ Task<Result<void>> NodeImpl::open_cluster() {
     const std::string listen = listen_address(options_, self.address());
     auto free = control_->network.check_free(listen);
     if (!free) co_return fail(std::move(free).error(), kWhere);
-    auto kept = co_await saved_flags_.save(self, before, options_.host);
-    CO_TRY(kept);
-    auto loaded = co_await forming_.load();
-    CO_TRY(loaded);
+    CO_TRY(co_await saved_flags_.save(self, before, options_.host));
+    CO_TRY(co_await forming_.load());
     co_await redundancy_.start(control_, group_.get(), &cluster_chores_);
     auto opened = cluster_->open(std::move(self), listen, as_host(), forming_.desk());
     if (!opened) co_return fail(std::move(opened).error(), kWhere);
@@ -649,8 +624,7 @@ Task<Result<void>> NodeImpl::listen_on_all_loops(std::string address, s3::Server
     server.spread = std::make_shared<s3::Spread>();
     for (runtime::World* world : io_) {
         fronts_.push_back(make_front(world, server, nullptr));
-        auto opened = co_await fronts_.back()->open(address, tls_.get());
-        CO_TRY(opened);
+        CO_TRY(co_await fronts_.back()->open(address, tls_.get()));
     }
     co_return Result<void>{};
 }

@@ -33,8 +33,8 @@ struct Claimed {
 };
 
 Task<Result<Claimed>> claim(runtime::World* control, Options options) {
-    auto claimed = co_await claim_data_dir(&control->disk, options.meta.level);
-    CO_TRY_ASSIGN(const Identity identity, claimed);
+    CO_TRY_ASSIGN(const Identity identity,
+                  co_await claim_data_dir(&control->disk, options.meta.level));
     if (options.fit_to_disk) {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control->disk.space());
         fit_to_disk(&options, space.total_bytes);
@@ -88,14 +88,14 @@ Task<Result<Draft>> draft_own(runtime::World* control, meta::GroupOptions group,
                               runtime::Disk* disk, std::string backup) {
     base::Metrics metrics;
     const std::string dir(kMetaDir);
-    auto planned = co_await meta::plan_rescue(control, dir, group, &metrics, disk, backup);
-    CO_TRY(planned);
-    if (*planned) {
-        auto draft = co_await draft_of(std::move(**planned), std::move(group));
+    CO_TRY_ASSIGN(auto planned,
+                  co_await meta::plan_rescue(control, dir, group, &metrics, disk, backup));
+    if (planned) {
+        auto draft = co_await draft_of(std::move(*planned), std::move(group));
         co_return draft;
     }
-    auto inspected = co_await meta::inspect_group(control, dir, group, &metrics);
-    CO_TRY_ASSIGN(meta::InspectedGroup standing, inspected);
+    CO_TRY_ASSIGN(meta::InspectedGroup standing,
+                  co_await meta::inspect_group(control, dir, group, &metrics));
     if (standing.last.index.value == 0) {
         co_return fail(Code::kPrecondition, std::string(kHasNoMetadata));
     }
@@ -207,9 +207,9 @@ Task<Result<RecoveryPlan>> ask_others(runtime::World* control, Draft draft, prot
     draft.nodes.erase(self);
     std::vector<cluster::Surveyed> others;
     if (!draft.nodes.empty()) {
-        auto loaded = co_await cluster::load_credentials(&control->disk, std::move(unsealer));
-        CO_TRY(loaded);
-        others = co_await cluster::survey(control, self, std::move(*loaded), std::move(epoch),
+        CO_TRY_ASSIGN(auto loaded,
+                      co_await cluster::load_credentials(&control->disk, std::move(unsealer)));
+        others = co_await cluster::survey(control, self, std::move(loaded), std::move(epoch),
                                           draft.nodes);
     }
     co_return judge(std::move(draft), others, self);
@@ -249,22 +249,20 @@ Result<void> count_all(const meta::View& view, shards::Store* store, const base:
 
 Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options options,
                                          runtime::Disk* disk, std::string backup) {
-    auto claimed = co_await claim(control, std::move(options));
-    CO_TRY(claimed);
-    const meta::GroupOptions group = claimed->options.meta;
-    auto epoch = co_await cluster::load_epoch(&control->disk);
-    CO_TRY(epoch);
+    CO_TRY_ASSIGN(auto claimed, co_await claim(control, std::move(options)));
+    const meta::GroupOptions group = claimed.options.meta;
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
     auto verdict = co_await meta::read_verdict(&control->disk, std::string(kMetaDir));
-    const bool is_decided = verdict && *verdict && epoch->state() != proto::Epoch::TO_SET_ASIDE;
+    const bool is_decided = verdict && *verdict && epoch.state() != proto::Epoch::TO_SET_ASIDE;
     Result<Draft> draft = fail(Code::kPrecondition, std::string(kHasNoMetadata));
-    if (epoch->state() == proto::Epoch::TAKING_PART || is_decided) {
+    if (epoch.state() == proto::Epoch::TAKING_PART || is_decided) {
         draft = co_await draft_own(control, group, disk, backup);
     }
     if (!backup.empty()) {
         draft = co_await draft_backup(control, group, disk, std::move(backup), std::move(draft));
     }
     CO_TRY(draft);
-    const disks::DiskSet* const set = claimed->options.disks.set;
+    const disks::DiskSet* const set = claimed.options.disks.set;
     draft->may_be_stale = set != nullptr && set->may_be_stale();
     if (draft->plan.loses_nothing()) co_return std::move(draft->plan);
     if (!draft->plan.rescue) {
@@ -279,42 +277,36 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
                            "this node votes alone already: there is nothing to recover, start it");
         }
     }
-    auto plan = co_await ask_others(control, std::move(*draft), std::move(*epoch), group.self,
-                                    unsealer_of(control, claimed->options));
+    auto plan = co_await ask_others(control, std::move(*draft), std::move(epoch), group.self,
+                                    unsealer_of(control, claimed.options));
     co_return plan;
 }
 
 Task<Result<void>> perform_recovery(runtime::World* control, Options options, RecoveryPlan plan) {
-    auto claimed = co_await claim(control, std::move(options));
-    CO_TRY_ASSIGN(Claimed node, claimed);
+    CO_TRY_ASSIGN(Claimed node, co_await claim(control, std::move(options)));
     runtime::Disk* const disk = &control->disk;
     const std::string dir(kMetaDir);
     // A release that knows no verdict would go on with the older metadata, and say nothing.
     if (!plan.loses_nothing() && node.identity.format < meta::kRecordsRecoveriesFrom) {
         node.identity.format = meta::kRecordsRecoveriesFrom;
-        auto noted = co_await note_format(disk, node.identity);
-        CO_TRY(noted);
+        CO_TRY(co_await note_format(disk, node.identity));
     }
     if (!plan.rescue) {
         auto decided = co_await meta::write_verdict(control, dir, plan.state, plan.newest_ms);
         co_return decided;
     }
     if (plan.sets_aside) {
-        auto epoch = co_await cluster::load_epoch(disk);
-        CO_TRY(epoch);
-        auto moved = co_await set_metadata_aside(disk, &node.identity, std::move(*epoch));
-        CO_TRY(moved);
+        CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(disk));
+        CO_TRY(co_await set_metadata_aside(disk, &node.identity, std::move(epoch)));
     }
     // Metadata from before anybody joined does not say who votes: its founder does.
     const raft::Members& members = plan.rescue->origin.members;
     if (node.identity.is_newcomer && members.is_lone_voter(node.identity.node) &&
         members.learners.empty()) {
         node.identity.is_newcomer = node.options.meta.is_newcomer = false;
-        auto noted = co_await note_format(disk, node.identity);
-        CO_TRY(noted);
+        CO_TRY(co_await note_format(disk, node.identity));
     }
-    auto made = co_await disk->make_dir(dir);
-    CO_TRY(made);
+    CO_TRY(co_await disk->make_dir(dir));
     base::Metrics metrics;
     plan.rescue->newest_ms = plan.newest_ms;
     auto done = co_await meta::perform_rescue(control, dir, node.options.meta, &metrics,
@@ -323,52 +315,44 @@ Task<Result<void>> perform_recovery(runtime::World* control, Options options, Re
 }
 
 Task<Result<void>> check_rejoin(runtime::World* control) {
-    auto claimed = co_await claim_data_dir(&control->disk);
-    CO_TRY(claimed);
-    auto known = co_await cluster::load_acquaintances(&control->disk);
-    CO_TRY(known);
-    if (known->nodes_size() > 1) co_return Result<void>{};
+    CO_TRY(co_await claim_data_dir(&control->disk));
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(&control->disk));
+    if (known.nodes_size() > 1) co_return Result<void>{};
     co_return fail(Code::kPrecondition,
                    "this node knows no other member that could give it the metadata: nothing has "
                    "been changed");
 }
 
 Task<Result<void>> rejoin(runtime::World* control) {
-    auto claimed = co_await claim_data_dir(&control->disk);
-    CO_TRY_ASSIGN(Identity identity, claimed);
+    CO_TRY_ASSIGN(Identity identity, co_await claim_data_dir(&control->disk));
     auto before = co_await cluster::load_epoch(&control->disk);
     auto rescued = co_await meta::rescued_to(&control->disk, std::string(kMetaDir));
     proto::Epoch epoch;  // the initial epoch, from which any other can be adopted
     epoch.set_keeps_shards(!before || before->keeps_shards() || !before->steps().empty() ||
                            !rescued || rescued->has_value());
-    auto moved = co_await set_metadata_aside(&control->disk, &identity, std::move(epoch));
-    CO_TRY(moved);
+    CO_TRY(co_await set_metadata_aside(&control->disk, &identity, std::move(epoch)));
     co_return Result<void>{};
 }
 
 Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options options) {
-    auto claimed = co_await claim(control, std::move(options));
-    CO_TRY_ASSIGN(Claimed node, claimed);
-    auto epoch = co_await cluster::load_epoch(&control->disk);
-    CO_TRY(epoch);
-    auto rescued = co_await meta::rescued_to(&control->disk, std::string(kMetaDir));
-    CO_TRY(rescued);
-    if (!*rescued && !epoch->keeps_shards()) co_return KeptShards{};
+    CO_TRY_ASSIGN(Claimed node, co_await claim(control, std::move(options)));
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
+    CO_TRY_ASSIGN(auto rescued, co_await meta::rescued_to(&control->disk, std::string(kMetaDir)));
+    if (!rescued && !epoch.keeps_shards()) co_return KeptShards{};
     co_await remove_inventory(&control->disk);
-    auto has_any = co_await has_metadata(&control->disk);
-    CO_TRY(has_any);
+    CO_TRY_ASSIGN(auto has_any, co_await has_metadata(&control->disk));
     const Error too_early{Code::kPrecondition,
                           "this node has not got the metadata yet, so it cannot tell which shards "
                           "are needed: start it first"};
-    if (!*has_any || epoch->state() == proto::Epoch::TO_SET_ASIDE) {
+    if (!has_any || epoch.state() == proto::Epoch::TO_SET_ASIDE) {
         co_return std::unexpected(too_early);
     }
-    auto files = co_await meta::open_store(control, std::string(kMetaDir), node.options.meta);
-    CO_TRY(files);
-    if (files->state.index() == 0) co_return std::unexpected(too_early);
+    CO_TRY_ASSIGN(auto files,
+                  co_await meta::open_store(control, std::string(kMetaDir), node.options.meta));
+    if (files.state.index() == 0) co_return std::unexpected(too_early);
     base::Metrics metrics;
     jobs::Runner runner(control);
-    const meta::View view(files->store->snapshot());
+    const meta::View view(files.store->snapshot());
     const base::NodeId self = node.identity.node;
     KeptShards kept;
     CO_TRY_ASSIGN(const auto nodes, view.nodes());
@@ -392,14 +376,11 @@ Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options opti
 }
 
 Task<Result<void>> release_kept_shards(runtime::World* control) {
-    auto claimed = co_await claim_data_dir(&control->disk);
-    CO_TRY(claimed);
-    auto epoch = co_await cluster::load_epoch(&control->disk);
-    CO_TRY(epoch);
-    if (epoch->keeps_shards()) {
-        epoch->set_keeps_shards(false);
-        auto stored = co_await cluster::store_epoch(&control->disk, std::move(*epoch));
-        CO_TRY(stored);
+    CO_TRY(co_await claim_data_dir(&control->disk));
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
+    if (epoch.keeps_shards()) {
+        epoch.set_keeps_shards(false);
+        CO_TRY(co_await cluster::store_epoch(&control->disk, std::move(epoch)));
     }
     auto done = co_await meta::forget_rescue(&control->disk, std::string(kMetaDir));
     co_return done;

@@ -149,9 +149,9 @@ Task<void> Reserve::give(std::uint64_t wanted, std::uint64_t floor) {
 }
 
 Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
-    auto opened =
-        co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kReadWrite);
-    CO_TRY_ASSIGN(std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(
+        std::unique_ptr<runtime::File> file,
+        co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kReadWrite));
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     // Too little for a file of the log is not kept for it: a flush can still use that.
     if (size < log_file_bytes_) floor = std::min(floor, kForStartsBytes);
@@ -186,8 +186,7 @@ Task<Result<void>> Reserve::shrink(std::uint64_t wanted, std::uint64_t floor) {
 
 // At the limit of a qgroup, btrfs refuses to shorten a file, but still removes it.
 Task<Result<void>> Reserve::remake(std::uint64_t most_bytes) {
-    auto removed = co_await control_->disk.remove(std::string(kReserveFile));
-    CO_TRY(removed);
+    CO_TRY(co_await control_->disk.remove(std::string(kReserveFile)));
     held_ = 0;
     has_given_ = true;
     LOG_WARN("node", "the disk is full: the reserve is made anew with less space");
@@ -216,15 +215,13 @@ Task<void> Reserve::wait_for_space(std::uint64_t free_before) {
 
 Task<Result<void>> Reserve::fill_with_noise(runtime::File* file, std::uint64_t size) {
     std::uint64_t end = co_await end_of_noise(file, held_);
-    auto cut = co_await file->truncate(end);
-    CO_TRY(cut);
+    CO_TRY(co_await file->truncate(end));
     base::Buffer noise(kNoisePieceBytes);
     noise.resize(kNoisePieceBytes);
     for (; end + kNoisePieceBytes <= size && !jobs_.is_ending(); end += kNoisePieceBytes) {
         control_->random.fill(noise.writable());
         std::vector<base::Bytes> pieces{noise.bytes()};
-        auto written = co_await file->write_direct(end, std::move(pieces));
-        CO_TRY(written);
+        CO_TRY(co_await file->write_direct(end, std::move(pieces)));
     }
     auto synced = co_await file->sync();
     if (synced) held_ = std::min(end, bytes_);
@@ -241,15 +238,13 @@ Task<Result<void>> Reserve::grow() {
 }
 
 Task<Result<void>> Reserve::grow_to(std::uint64_t size) {
-    auto opened =
-        co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kCreate);
-    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(
+        const std::unique_ptr<runtime::File> file,
+        co_await control_->disk.open(std::string(kReserveFile), runtime::Disk::Mode::kCreate));
     if (control_->disk.copies_on_write()) {
-        auto filled = co_await fill_with_noise(file.get(), size);
-        CO_TRY(filled);
+        CO_TRY(co_await fill_with_noise(file.get(), size));
     } else {
-        auto taken = co_await file->allocate(held_, size - held_, false);
-        CO_TRY(taken);
+        CO_TRY(co_await file->allocate(held_, size - held_, false));
         held_ = size;
     }
     next_measurement_ = control_->clock.now();  // a quota leaves less now

@@ -21,9 +21,8 @@ runtime::Task<Result<cluster::KeySealing>> first_sealing(runtime::World* control
     if (options->key_wrappers.present == nullptr || options->meta.level < meta::kSealsFilesFrom)
         co_return cluster::KeySealing{};
     const cluster::Unsealer unsealer = unsealer_of(control, *options);
-    auto key = co_await unsealer.make_key(keys);
-    CO_TRY(key);
-    co_return cluster::KeySealing{std::move(*key), std::nullopt, root_rounds_of(*options)};
+    CO_TRY_ASSIGN(auto key, co_await unsealer.make_key(keys));
+    co_return cluster::KeySealing{std::move(key), std::nullopt, root_rounds_of(*options)};
 }
 
 }  // namespace hamster::node

@@ -160,8 +160,7 @@ Task<Result<void>> ServiceImpl::open_disks() {
     wanted.may_make = beginning_.makes_node(options_) && !blocked_.has_seen_member();
     wanted.check_mounted = process_.check_mounted;
     if (takes_folders()) {
-        auto moved = co_await set_folders_aside(options_.disks);
-        CO_TRY(moved);
+        CO_TRY(co_await set_folders_aside(options_.disks));
     }
     wanted.make_room = [this](base::DiskId disk) { return make_room(disk); };
     auto opened =
@@ -203,8 +202,7 @@ Task<Result<void>> ServiceImpl::join_first() {
     auto names = co_await control->disk.list("");
     if (names && std::ranges::find(*names, kFormatFile) != names->end()) {
         CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(beginning_.token));
-        auto claimed = co_await claim_data_dir(&control->disk);
-        CO_TRY_ASSIGN(const Identity identity, claimed);
+        CO_TRY_ASSIGN(const Identity identity, co_await claim_data_dir(&control->disk));
         if (identity.cluster != decoded.terms.cluster) {
             co_return fail(Code::kInvalid,
                            "this data directory belongs to another cluster than the token: choose "
@@ -213,37 +211,34 @@ Task<Result<void>> ServiceImpl::join_first() {
         LOG_INFO("cli", "this node has joined before: -token is not needed any more");
         co_return Result<void>{};
     }
-    auto joined = co_await join_data_dir(control, process_.keys, options_, beginning_.token);
-    CO_TRY(joined);
-    LOG_INFO("cli", "joined cluster {} as node {}", joined->cluster.hex(), joined->node.hex());
+    CO_TRY_ASSIGN(auto joined,
+                  co_await join_data_dir(control, process_.keys, options_, beginning_.token));
+    LOG_INFO("cli", "joined cluster {} as node {}", joined.cluster.hex(), joined.node.hex());
     co_return Result<void>{};
 }
 
 Task<Result<void>> ServiceImpl::init_first() {
-    auto claimed = co_await claim_if_unmade(&set_->world()->disk);
-    CO_TRY_ASSIGN(const bool is_unmade, claimed);
+    CO_TRY_ASSIGN(const bool is_unmade, co_await claim_if_unmade(&set_->world()->disk));
     if (!is_unmade) co_return Result<void>{};
-    auto made = co_await init_data_dir(set_->world(), process_.keys, options_);
-    CO_TRY(made);
+    CO_TRY_ASSIGN(auto made, co_await init_data_dir(set_->world(), process_.keys, options_));
     const std::vector<std::string>& paths = options_.disks.paths;
     LOG_INFO(
         "cli",
         "{} empty: made a new store, cluster {}. Copy {}/{} to a safe place: without it, the node "
         "does not start",
         paths.size() == 1 ? paths.front() + " was" : fmt::format("{} disks were", paths.size()),
-        made->cluster.hex(), paths.front(), kSecretFile);
+        made.cluster.hex(), paths.front(), kSecretFile);
     co_return Result<void>{};
 }
 
 Task<Result<void>> ServiceImpl::serve_once() {
     if (beginning_.may_serve) {
-        auto identity = co_await claim_data_dir(&set_->world()->disk, options_.meta.level);
-        CO_TRY(identity);
-        if (!is_stop_asked_ && !beginning_.may_serve(*identity)) ask_to_stop();
+        CO_TRY_ASSIGN(auto identity,
+                      co_await claim_data_dir(&set_->world()->disk, options_.meta.level));
+        if (!is_stop_asked_ && !beginning_.may_serve(identity)) ask_to_stop();
         if (is_stop_asked_) co_return Result<void>{};
     }
-    auto opened = co_await open_node();
-    CO_TRY(opened);
+    CO_TRY(co_await open_node());
     if (!end_->is_requested()) keep_ports(false);
     is_serving_ = true;
     if (on_ready_) on_ready_();
@@ -269,9 +264,8 @@ Task<Result<void>> ServiceImpl::open_node() {
     CO_TRY(accepts);
     Options options = options_;
     options.shards.accept_lost_segments = *accepts;
-    auto opened =
-        co_await Node::open(set_->world(), process_.io, process_.keys, std::move(options));
-    CO_TRY_ASSIGN(node_, opened);
+    CO_TRY_ASSIGN(
+        node_, co_await Node::open(set_->world(), process_.io, process_.keys, std::move(options)));
     has_opened_ = true;
     co_return Result<void>{};
 }

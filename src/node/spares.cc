@@ -110,8 +110,7 @@ Task<Result<void>> replace_spare(runtime::Disk* disk, Copies copies) {
         Result<std::unique_ptr<runtime::File>> clear;
         if (cluster::is_sealed_file(*copies.own))
             clear = co_await disk->open(spare_of(name), runtime::Disk::Mode::kReadWrite);
-        auto dropped = co_await drop_spare(disk, name);
-        CO_TRY(dropped);
+        CO_TRY(co_await drop_spare(disk, name));
         if (clear && *clear) co_await cluster::wipe_secret(std::move(*clear));
     }
     co_return co_await write_spare(disk, name, *copies.own);
@@ -132,16 +131,14 @@ Task<Result<void>> restore_file(runtime::Disk* disk, std::string name, std::stri
 
 // A crash may have come between the steps of restore_file().
 Task<Result<void>> end_restoring(runtime::Disk* disk) {
-    auto listed = co_await disk->list("");
-    CO_TRY(listed);
+    CO_TRY_ASSIGN(auto listed, co_await disk->list(""));
     for (const SparedFile& file : kSpared) {
         const std::string name(file.name);
-        if (std::ranges::count(*listed, restored_name(name)) == 0) continue;
-        auto step = std::ranges::count(*listed, name) > 0
+        if (std::ranges::count(listed, restored_name(name)) == 0) continue;
+        auto step = std::ranges::count(listed, name) > 0
                         ? disk->remove(restored_name(name))
                         : rename_durably(disk, restored_name(name), name);
-        auto done = co_await std::move(step);
-        CO_TRY(done);
+        CO_TRY(co_await std::move(step));
     }
     co_return Result<void>{};
 }
@@ -171,8 +168,7 @@ Task<Result<void>> drop_spare(runtime::Disk* disk, std::string name) {
 }
 
 Task<Result<void>> restore_from_spares(runtime::Disk* disk) {
-    auto ended = co_await end_restoring(disk);
-    CO_TRY(ended);
+    CO_TRY(co_await end_restoring(disk));
     std::vector<Copies> all;
     for (const SparedFile& file : kSpared) {
         Copies copies = co_await read_copies(disk, file);
@@ -186,8 +182,7 @@ Task<Result<void>> restore_from_spares(runtime::Disk* disk) {
         if (!copies.is_damaged() || !copies.spare || !copies.file.is_whole(*copies.spare)) continue;
         if (was_renewed && copies.file.is_credential()) continue;
         const std::string name(copies.file.name);
-        auto restored = co_await restore_file(disk, name, *copies.spare);
-        CO_TRY(restored);
+        CO_TRY(co_await restore_file(disk, name, *copies.spare));
         LOG_ERROR("node", "{} was {}, and is restored from {}. Check the disk", name,
                   copies.own ? "cut short" : "unreadable", spare_of(name));
     }

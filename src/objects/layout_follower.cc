@@ -34,8 +34,7 @@ Task<Result<StoredBody>> LayoutFollower::follow_layout(StoredBody body) {
     CO_TRY_ASSIGN(const Shape shape, shape_of(body.blob->geometry()));
     HAMSTER_ASSERT(body.nodes.size() == shape.width(), body.nodes.size());
     layout_->age();
-    auto viewed = co_await node_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node_->metadata->view());
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(*blob)));
     if (places.nodes.size() < shape.width() || shape.m() < layout.m()) {
@@ -86,8 +85,8 @@ Task<Result<StoredBody>> LayoutFollower::store_anew(StoredBody body, base::BlobI
     const std::uint64_t size = body.blob->geometry().size();  // as it is stored
     std::vector<Extent> extents;
     extents.push_back({blob, 0, size, size, map});
-    auto opened = co_await reader_->open_extents(std::move(extents));
-    CO_TRY_ASSIGN(std::unique_ptr<BodyReader> reader, opened);
+    CO_TRY_ASSIGN(std::unique_ptr<BodyReader> reader,
+                  co_await reader_->open_extents(std::move(extents)));
     Result<StoredBody> stored;
     {
         StoredSource source(reader.get(), size);

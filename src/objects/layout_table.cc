@@ -122,8 +122,7 @@ Task<Result<std::shared_ptr<const LayoutTable>>> LayoutSource::refresh() {
 }
 
 Task<Result<std::shared_ptr<const LayoutTable>>> LayoutSource::read() {
-    auto viewed = co_await node_->metadata->view();
-    CO_TRY_ASSIGN(meta::View view, viewed);
+    CO_TRY_ASSIGN(meta::View view, co_await node_->metadata->view());
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     auto table = cache_.table();
     CO_TRY_ASSIGN(const MemberDisks members, member_disks_of(view));

@@ -54,11 +54,9 @@ Task<Result<void>> LocalShards::remove_unnamed(base::DiskId disk, shards::ShardI
     if (own == nullptr) co_return std::unexpected(out_of_use(disk));
     std::vector<shards::ShardId> ids;
     ids.push_back(shard);
-    auto looked = co_await own->shards->look_up(shard);
-    CO_TRY_ASSIGN(const auto found, looked);
+    CO_TRY_ASSIGN(const auto found, co_await own->shards->look_up(shard));
     if (!found) co_return Result<void>{};
-    auto viewed = co_await node_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node_->metadata->view());
     CO_TRY_ASSIGN(const bool is_known, view.knows_blob(shard.blob));
     if (is_known) co_return fail(Code::kConflict, "the blob was committed");
     auto removed = co_await own->shards->remove(std::move(ids));

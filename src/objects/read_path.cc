@@ -285,8 +285,7 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
             }
             return {};
         };
-        auto looked_up = co_await kv::read(&node_->control->pool, look_up);
-        CO_TRY(looked_up);
+        CO_TRY(co_await kv::read(&node_->control->pool, look_up));
     }
     const bool has_packed = std::ranges::any_of(
         extents, [](const Extent& one) { return one.blob->row.has_compressed(); });
@@ -309,20 +308,16 @@ Task<ReadPath::Opened> ReadPath::open_packed(const meta::View* view, std::vector
         if (unpacking.frames && unpacking.frames->must_look_up()) {  // only the first or the last
             std::vector<Extent> entries;
             add_framed_extents(extent, unpacking, &entries);
-            auto table = co_await open_decrypted(view, std::move(entries), clients);
-            CO_TRY(table);
-            auto looked_up = co_await look_up_frames(table->get(), &unpacking);
-            CO_TRY(looked_up);
+            CO_TRY_ASSIGN(auto table, co_await open_decrypted(view, std::move(entries), clients));
+            CO_TRY(co_await look_up_frames(table.get(), &unpacking));
         }
         add_framed_extents(extent, unpacking, &framed);
         unpackings.push_back(std::move(unpacking));
     }
     Lease lease(memory_->bodies());
-    auto room = co_await memory_->grow_first(&lease, memory, largest_stripe(extents));
-    CO_TRY(room);
-    auto stored = co_await open_decrypted(view, std::move(framed), clients);
-    CO_TRY(stored);
-    auto opened = co_await unpacking_reader(std::move(*stored), std::move(unpackings),
+    CO_TRY(co_await memory_->grow_first(&lease, memory, largest_stripe(extents)));
+    CO_TRY_ASSIGN(auto stored, co_await open_decrypted(view, std::move(framed), clients));
+    auto opened = co_await unpacking_reader(std::move(stored), std::move(unpackings),
                                             std::move(lease), &node_->control->pool, &frames_read_);
     // A long body is unpacked while the loop sends, if the node has room for that.
     const std::uint64_t ahead_bytes = kBuffersAhead * kFrameBytes;
@@ -355,9 +350,8 @@ Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector
                 co_return fail(Code::kCorrupt, "a body is encrypted");
             auto opened_key = node_->options.keys->open(*view, blob.seal(), clients);
             if (!opened_key && opened_key.error().code == Code::kUnavailable) {
-                const auto unlocked = co_await node_->options.keys->unlock(
-                    *view, blob.seal().master(), blob.seal().version());
-                CO_TRY(unlocked);
+                CO_TRY(co_await node_->options.keys->unlock(*view, blob.seal().master(),
+                                                            blob.seal().version()));
                 opened_key = node_->options.keys->open(*view, blob.seal(), clients);
             }
             CO_TRY_ASSIGN(const crypto::Key256 key, opened_key);
@@ -432,12 +426,10 @@ Task<ReadPath::Opened> ReadPath::open_short(StripeRead read, Opening* only) {
     Lease lease(memory_->bodies());
     if (!lease.grow_to(memory_of(read))) {
         pin_away();
-        auto room = co_await memory_->grow(&lease, memory_of(read));
-        CO_TRY(room);
+        CO_TRY(co_await memory_->grow(&lease, memory_of(read)));
     }
     auto reading = read_stripe(&context_, loop, std::move(read), std::cref(pin_away));
-    auto stripe = co_await std::move(reading);
-    CO_TRY_ASSIGN(Pieces pieces, stripe);
+    CO_TRY_ASSIGN(Pieces pieces, co_await std::move(reading));
     if (only != nullptr && is_last_piece(*only, pieces.front())) {
         CO_TRY_ASSIGN(pieces.front(), open_last_piece(only, std::move(pieces.front())));
     }
@@ -461,10 +453,9 @@ Task<ReadPath::Opened> ReadPath::open_long(StripeRead first, StripeCursor rest) 
         state->at_once = 2;
         state->most_ahead = kSlicesAhead;
     }
-    auto room = co_await memory_->grow(&state->lease, state->stripe_bytes);
-    CO_TRY(room);
-    auto stripe = co_await read_stripe(state->context, state->loop, std::move(first));
-    CO_TRY_ASSIGN(Pieces pieces, stripe);
+    CO_TRY(co_await memory_->grow(&state->lease, state->stripe_bytes));
+    CO_TRY_ASSIGN(Pieces pieces,
+                  co_await read_stripe(state->context, state->loop, std::move(first)));
     co_return std::make_unique<LongReader>(std::move(state), std::move(pieces));
 }
 

@@ -106,8 +106,7 @@ Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
     base::MutableBytes rest = out;
     while (true) {
         if (can_read_ahead(rest)) {
-            auto sealed = co_await seal_and_read_ahead(rest);
-            CO_TRY_ASSIGN(rest, sealed);
+            CO_TRY_ASSIGN(rest, co_await seal_and_read_ahead(rest));
         } else {
             rest = seal_into(rest);
         }
@@ -117,8 +116,7 @@ Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
             take(buffer_.spare().first(*std::exchange(ahead_, std::nullopt)));
         } else {
             const base::MutableBytes room = room_for(rest);
-            auto got = co_await source_->read(room);
-            CO_TRY_ASSIGN(const std::size_t n, got);
+            CO_TRY_ASSIGN(const std::size_t n, co_await source_->read(room));
             take(room.first(n));
         }
     }
@@ -188,11 +186,10 @@ class OpeningReader final : public BodyReader {
         const std::size_t pieces = pool_ != nullptr ? kPiecesOnPool : kPiecesAtOnce;
         const std::size_t sealed = std::min(pieces * kSealedPieceBytes, opening->stored);
         while (unused_ < sealed) {
-            auto more = co_await stored_->next();
-            CO_TRY(more);
-            if (more->empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
-            unused_ += more->size();
-            in_hand_.push_back(std::move(*more));
+            CO_TRY_ASSIGN(auto more, co_await stored_->next());
+            if (more.empty()) co_return fail(Code::kCorrupt, "an encrypted body ends early");
+            unused_ += more.size();
+            in_hand_.push_back(std::move(more));
         }
         if (pool_ == nullptr) co_return open_pieces(opening, sealed);
         auto work = [this, opening, sealed] { return open_pieces(opening, sealed); };

@@ -17,16 +17,13 @@ Task<Result<void>> ShardWrite::add(base::Buffer slice, bool is_last) {
         co_return put;
     }
     if (!writer_) {
-        auto created = co_await store_->create(id_, expected_bytes_);
-        CO_TRY_ASSIGN(writer_, created);
+        CO_TRY_ASSIGN(writer_, co_await store_->create(id_, expected_bytes_));
     }
     if (!slice.empty()) {
-        auto appended = co_await writer_->append(std::move(slice));
-        CO_TRY(appended);
+        CO_TRY(co_await writer_->append(std::move(slice)));
     }
     if (is_last) {
-        auto finished = co_await writer_->finish();
-        CO_TRY(finished);
+        CO_TRY(co_await writer_->finish());
         is_finished_ = true;
         writer_.reset();
     }

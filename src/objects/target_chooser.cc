@@ -31,8 +31,7 @@ TargetChooser::TargetChooser(const LocalNode* node, LayoutSource* layout, const 
 }
 
 Task<Result<Target>> TargetChooser::choose_target(std::uint64_t size, Width width) {
-    auto read = co_await layout_->current();
-    CO_TRY_ASSIGN(auto table, read);
+    CO_TRY_ASSIGN(auto table, co_await layout_->current());
     auto target = choose_from(*table, size, width);
     const auto is_outdated = [this](const LayoutTable& used) {
         const auto layout = node_->metadata->here().layout();
@@ -43,8 +42,7 @@ Task<Result<Target>> TargetChooser::choose_target(std::uint64_t size, Width widt
     const bool is_poor = !target || (target->profile.m == 0 && node_->is_spread());
     if (is_poor && is_outdated(*table)) {
         if (target) layout_->age();
-        auto again = co_await layout_->read();
-        CO_TRY_ASSIGN(table, again);
+        CO_TRY_ASSIGN(table, co_await layout_->read());
         target = choose_from(*table, size, width);
     }
     if (target) target->keeps_hash = table->level() >= meta::kHashesBodiesFrom;

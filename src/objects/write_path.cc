@@ -28,8 +28,7 @@ constexpr int kUnlocks = 3;
 Task<Result<bool>> fill(BodySource* source, base::Buffer* buffer) {
     while (buffer->size() < buffer->capacity()) {
         const base::MutableBytes room = buffer->spare();
-        auto got = co_await source->read(room);
-        CO_TRY_ASSIGN(const std::size_t n, got);
+        CO_TRY_ASSIGN(const std::size_t n, co_await source->read(room));
         HAMSTER_ASSERT(n <= room.size(), n, room.size());
         if (n == 0) co_return true;
         buffer->resize(buffer->size() + n);
@@ -43,8 +42,7 @@ Task<Result<bool>> fill_stripe(BodySource* source, erasure::StripeBuilder* strip
     while (stripe->size() < most) {
         base::MutableBytes room = stripe->spare();
         room = room.first(std::min<std::uint64_t>(room.size(), most - stripe->size()));
-        auto got = co_await source->read(room);
-        CO_TRY_ASSIGN(const std::size_t n, got);
+        CO_TRY_ASSIGN(const std::size_t n, co_await source->read(room));
         HAMSTER_ASSERT(n <= room.size(), n, room.size());
         if (n == 0) co_return true;
         stripe->filled(n);
@@ -60,8 +58,7 @@ bool may_seal_early(const BodySource* source, std::uint64_t expected) {
 // Of a source that has given all its bytes: only now it is verified.
 Task<Result<void>> read_end(BodySource* source) {
     std::array<std::byte, 1> more{};
-    auto got = co_await source->read(more);
-    CO_TRY_ASSIGN(const std::size_t n, got);
+    CO_TRY_ASSIGN(const std::size_t n, co_await source->read(more));
     if (n > 0) co_return fail(Code::kInvalid, "the body is longer than announced");
     co_return Result<void>{};
 }
@@ -134,8 +131,7 @@ Task<Result<StoredBody>> WritePath::store_packed(BodySource* source,
     const auto table = layout_->cached();
     const std::uint64_t share = stream_share(table ? table->profile() : erasure::Profile{});
     Lease lease(memory_->bodies());
-    auto room = co_await memory_->grow_first(&lease, PackingSource::memory_bytes(size_hint), share);
-    CO_TRY(room);
+    CO_TRY(co_await memory_->grow_first(&lease, PackingSource::memory_bytes(size_hint), share));
     PackingSource packing(source, size_hint, &node_->control->pool);
     auto stored = co_await store(&packing, size_hint, sealer, width);
     CO_TRY(stored);
@@ -214,16 +210,13 @@ Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
     }
     std::optional<Target> target;
     if (size_hint != 0U) {
-        auto chosen = co_await chooser_.choose_target(kSmallBlobBytes);
-        CO_TRY_ASSIGN(target, chosen);
+        CO_TRY_ASSIGN(target, co_await chooser_.choose_target(kSmallBlobBytes));
     }
     Lease lease(memory_->bodies());
     const std::size_t capacity = first_capacity(size_hint);
-    auto room = co_await memory_->grow(&lease, capacity);
-    CO_TRY(room);
+    CO_TRY(co_await memory_->grow(&lease, capacity));
     base::Buffer body(capacity);
-    auto filled = co_await fill(source, &body);
-    CO_TRY_ASSIGN(const bool ended, filled);
+    CO_TRY_ASSIGN(const bool ended, co_await fill(source, &body));
     if (ended && body.empty()) co_return StoredBody{};
     if (ended && body.size() <= kSmallBlobBytes) {
         auto small = co_await store_small(std::move(body), std::move(target), std::move(lease));
@@ -239,8 +232,7 @@ Task<Result<StoredBody>> WritePath::store_somewhere(BodySource* source,
 Task<Result<StoredBody>> WritePath::store_small(base::Buffer body, std::optional<Target> target,
                                                 Lease lease) {
     if (!target) {
-        auto chosen = co_await chooser_.choose_target(kSmallBlobBytes);
-        CO_TRY_ASSIGN(target, chosen);
+        CO_TRY_ASSIGN(target, co_await chooser_.choose_target(kSmallBlobBytes));
     }
     if (target->disks.size() == 1 && node_->is_local(target->disks.front())) {
         auto stored = co_await send_small(std::move(body), std::move(*target), std::move(lease));
@@ -251,17 +243,15 @@ Task<Result<StoredBody>> WritePath::store_small(base::Buffer body, std::optional
     if (stored || node_->is_stopping()) co_return stored;
     const Code code = stored.error().code;
     if (code != Code::kUnavailable && code != Code::kNoSpace) co_return stored;
-    auto other = co_await chooser_.choose_target(kSmallBlobBytes);
-    CO_TRY(other);
+    CO_TRY_ASSIGN(auto other, co_await chooser_.choose_target(kSmallBlobBytes));
     LOG_INFO("objects", "a small body goes to other disks: {}", stored.error().context);
-    auto again = co_await send_copies(std::move(kept), std::move(*other));
+    auto again = co_await send_copies(std::move(kept), std::move(other));
     co_return again;
 }
 
 Task<Result<StoredBody>> WritePath::send_copies(base::Buffer body, Target target) {
     Lease lease(memory_->bodies());
-    auto room = co_await memory_->grow(&lease, body.size() * (1 + target.disks.size()));
-    CO_TRY(room);
+    CO_TRY(co_await memory_->grow(&lease, body.size() * (1 + target.disks.size())));
     auto stored = co_await send_small(std::move(body), std::move(target), std::move(lease));
     co_return stored;
 }
@@ -290,26 +280,22 @@ Task<Result<StoredBody>> WritePath::send_small(base::Buffer body, Target target,
 
 Task<Result<StoredBody>> WritePath::store_stream(BodySource* source, base::Buffer head,
                                                  std::uint64_t expected, Width width) {
-    auto chosen = co_await chooser_.choose_target(expected, width);
-    CO_TRY_ASSIGN(Target target, chosen);
+    CO_TRY_ASSIGN(Target target, co_await chooser_.choose_target(expected, width));
     auto need = std::make_unique<Need>(context_.health->needed(), receivers_of(*node_, target));
     const auto stops = [this](const base::NodeId& node) { return context_.health->stops(node); };
     if (std::ranges::any_of(receivers_of(*node_, target), stops)) {
         // It may have asked between the choice and the need, and is gone in a moment.
-        auto again = co_await chooser_.choose_target(expected, width);
-        CO_TRY_ASSIGN(target, again);
+        CO_TRY_ASSIGN(target, co_await chooser_.choose_target(expected, width));
         need = std::make_unique<Need>(context_.health->needed(), receivers_of(*node_, target));
     }
     target.hosts.clear();  // a stream cannot start again elsewhere
     // Its whole share at once: nobody holds a part of it and waits for the rest.
     Lease lease(memory_->bodies());
-    auto room = co_await memory_->grow(&lease, stream_share(target.profile));
-    CO_TRY(room);
+    CO_TRY(co_await memory_->grow(&lease, stream_share(target.profile)));
     erasure::StripeBuilder stripe({target.profile, shards::kSliceBytes});
     copy_into(&stripe, head.bytes());
     head = base::Buffer();
-    auto filled = co_await fill_stripe(source, &stripe, shards::kSliceBytes);
-    CO_TRY_ASSIGN(const bool ended, filled);
+    CO_TRY_ASSIGN(const bool ended, co_await fill_stripe(source, &stripe, shards::kSliceBytes));
     if (ended && stripe.size() == 0) co_return StoredBody{};
     if (ended && stripe.size() <= kSmallBlobBytes) {  // shorter than announced
         const std::uint64_t size = stripe.size();
@@ -337,8 +323,7 @@ Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBu
     const bool seals_early = may_seal_early(source, expected);
     std::uint64_t most = seals_early ? expected : UINT64_MAX;
     for (bool ended = false; !ended;) {
-        auto room = co_await write->make_room();
-        CO_TRY(room);
+        CO_TRY(co_await write->make_room());
         auto filled =
             co_await fill_stripe(source, stripe, std::min(stripe_bytes, most - sealed.size));
         if (filled && most == expected && !may_seal_early(source, expected)) {
@@ -354,8 +339,7 @@ Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBu
         ended = ended || sealed.size == most;
         if (!ended &&
             sealed.size == expected) {  // no more is announced: the last slice shall say so
-            auto peeked = co_await fill_stripe(source, stripe, 1);
-            CO_TRY_ASSIGN(ended, peeked);
+            CO_TRY_ASSIGN(ended, co_await fill_stripe(source, stripe, 1));
         }
         if (ended) sealed.at_ms = node_->metadata->stamp_now();
         if (has_bytes) {
@@ -364,11 +348,9 @@ Task<Result<StoredBody>> WritePath::stream(BodySource* source, erasure::StripeBu
             write->add_end();
         }
     }
-    auto finished = co_await write->finish();
-    CO_TRY_ASSIGN(sealed.missing, finished);
+    CO_TRY_ASSIGN(sealed.missing, co_await write->finish());
     if (sealed.size == most) {
-        auto verified = co_await read_end(source);
-        CO_TRY(verified);
+        CO_TRY(co_await read_end(source));
     }
     sealed.hash = hash.value();
     co_return describe(write->target(), sealed);

@@ -123,12 +123,10 @@ namespace {
 // A log's first file is created before the first vote, so a vote without a log means that the log
 // was lost. Opening would create a new file and hide the loss.
 runtime::Task<Result<void>> give_up_missing_log(runtime::Disk* disk, std::string dir) {
-    auto has_files = co_await has_log_files(disk, dir);
-    CO_TRY(has_files);
-    if (*has_files) co_return Result<void>{};
-    auto vote = co_await load_vote(disk, dir + "/vote");
-    CO_TRY(vote);
-    if (!*vote) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto has_files, co_await has_log_files(disk, dir));
+    if (has_files) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto vote, co_await load_vote(disk, dir + "/vote"));
+    if (!vote) co_return Result<void>{};
     Error damage{Code::kCorrupt, fmt::format("the log in {}/log/ is missing", dir)};
     co_return co_await give_up_log(disk, dir, std::move(damage));
 }
@@ -139,13 +137,11 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_or_rejoin(runtime::World* 
                                                                 std::string dir,
                                                                 wal::Options options,
                                                                 base::Metrics* metrics, Tail base) {
-    auto looked = co_await give_up_missing_log(&world->disk, dir);
-    CO_TRY(looked);
+    CO_TRY(co_await give_up_missing_log(&world->disk, dir));
     bool is_damaged = false;
     auto opened = co_await open_and_verify(world, dir, options, metrics, base, &is_damaged);
     if (!opened && is_damaged) {
-        auto given_up = co_await give_up_log(&world->disk, dir, opened.error());
-        CO_TRY(given_up);
+        CO_TRY(co_await give_up_log(&world->disk, dir, opened.error()));
         opened = co_await open_and_verify(world, dir, options, metrics, base, &is_damaged);
     }
     CO_TRY_ASSIGN(auto log, opened);
@@ -161,8 +157,7 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_or_rejoin(runtime::World* 
 }
 
 runtime::Task<Result<void>> Log::check_vote() {
-    auto loaded = co_await load_vote(&world_->disk, vote_path_);
-    CO_TRY_ASSIGN(const std::optional<Vote> vote, loaded);
+    CO_TRY_ASSIGN(const std::optional<Vote> vote, co_await load_vote(&world_->disk, vote_path_));
     if (!vote && wal_->next() != 1) {
         co_return fail(Code::kCorrupt, fmt::format("{} is missing beside a log with entries; {}",
                                                    vote_path_, kLostVoteAdvice));
@@ -222,16 +217,14 @@ runtime::Task<Result<Term>> Log::begin_term(base::NodeId self) {
     HAMSTER_ASSERT(in_flight_ == 0, in_flight_);
     HAMSTER_ASSERT(!self.is_zero());
     const Vote next{{vote_.term.value + 1}, self, vote_.rejoin, {}};
-    auto stored = co_await store_vote(&world_->disk, vote_path_, next);
-    CO_TRY(stored);
+    CO_TRY(co_await store_vote(&world_->disk, vote_path_, next));
     vote_ = next;
     co_return vote_.term;
 }
 
 runtime::Task<Result<void>> Log::save_vote(Vote vote) {
     HAMSTER_ASSERT(vote.term >= vote_.term, vote.term.value, vote_.term.value);
-    auto stored = co_await store_vote(&world_->disk, vote_path_, vote);
-    CO_TRY(stored);
+    CO_TRY(co_await store_vote(&world_->disk, vote_path_, vote));
     vote_ = vote;
     co_return Result<void>{};
 }
@@ -265,8 +258,7 @@ runtime::Task<Result<void>> Log::write(std::optional<LogIndex> truncate_from,
                                        std::vector<proto::Entry>* entries) {
     HAMSTER_ASSERT(in_flight_ == 0, in_flight_);
     if (truncate_from && *truncate_from <= tail_.index) {
-        auto cut = co_await truncate(*truncate_from);
-        CO_TRY(cut);
+        CO_TRY(co_await truncate(*truncate_from));
     }
     std::vector<std::string> records;
     std::vector<Tail> tails{tail_};
@@ -303,16 +295,14 @@ runtime::Task<Result<void>> Log::truncate(LogIndex from) {
         HAMSTER_ASSERT(base_ && base_->index.value + 1 == from.value, from.value);
         before = *base_;
     }
-    auto dropped = co_await wal_->drop_from(from.value);
-    CO_TRY(dropped);
+    CO_TRY(co_await wal_->drop_from(from.value));
     tail_ = durable_ = before;
     co_return Result<void>{};
 }
 
 runtime::Task<Result<void>> Log::reset(Tail base) {
     HAMSTER_ASSERT(in_flight_ == 0 && base.index.value > 0, in_flight_, base.index.value);
-    auto emptied = co_await wal_->reset(base.index.value + 1);
-    CO_TRY(emptied);
+    CO_TRY(co_await wal_->reset(base.index.value + 1));
     base_ = tail_ = durable_ = base;
     opened_terms_ = TermMap({base.index, base.term});
     co_return Result<void>{};

@@ -27,8 +27,7 @@ Task<Result<void>> remove_damaged_log(runtime::Disk* disk, std::string dir) {
     if (!names && names.error().code == Code::kNotFound) co_return Result<void>{};
     CO_TRY(names);
     for (const std::string& name : *names) {
-        auto removed = co_await disk->remove(fmt::format("{}/{}", kept, name));
-        CO_TRY(removed);
+        CO_TRY(co_await disk->remove(fmt::format("{}/{}", kept, name)));
     }
     auto gone = co_await disk->remove(kept);
     (void)gone;  // a rename replaces an empty directory
@@ -38,25 +37,20 @@ Task<Result<void>> remove_damaged_log(runtime::Disk* disk, std::string dir) {
 }  // namespace
 
 Task<Result<void>> set_log_aside(runtime::Disk* disk, std::string dir) {
-    auto has_files = co_await has_log_files(disk, dir);
-    CO_TRY(has_files);
-    if (!*has_files) co_return Result<void>{};
-    auto removed = co_await remove_damaged_log(disk, dir);
-    CO_TRY(removed);
-    auto renamed = co_await disk->rename(dir + "/log", fmt::format("{}/{}", dir, kDamagedLog));
-    CO_TRY(renamed);
+    CO_TRY_ASSIGN(auto has_files, co_await has_log_files(disk, dir));
+    if (!has_files) co_return Result<void>{};
+    CO_TRY(co_await remove_damaged_log(disk, dir));
+    CO_TRY(co_await disk->rename(dir + "/log", fmt::format("{}/{}", dir, kDamagedLog)));
     co_return co_await disk->sync_dir(dir);
 }
 
 Task<Result<void>> give_up_log(runtime::Disk* disk, std::string dir, Error damage) {
     const std::string vote_path = dir + "/vote";
-    auto loaded = co_await load_vote(disk, vote_path);
-    CO_TRY_ASSIGN(const std::optional<Vote> vote, loaded);
+    CO_TRY_ASSIGN(const std::optional<Vote> vote, co_await load_vote(disk, vote_path));
     if (!vote) co_return std::unexpected(std::move(damage));
     const base::Term next{vote->term.value + 1};
     const Vote rejoining{next, base::NodeId{}, next, vote->only_peer};
-    auto stored = co_await store_vote(disk, vote_path, rejoining);
-    CO_TRY(stored);
+    CO_TRY(co_await store_vote(disk, vote_path, rejoining));
     LOG_ERROR("raft",
               "{}; this node fetches what it lost from the others and does not vote before that is "
               "done. Check the disk",

@@ -189,11 +189,9 @@ Task<Result<void>> Collector::walk() {
         CO_TRY_ASSIGN(const meta::View view, viewed);
         const TimeSlice time_slice(context_);
         const std::size_t had = due.size();
-        auto added = co_await add_next(view, &time_slice, &after, &due);
-        CO_TRY_ASSIGN(is_last, added);
+        CO_TRY_ASSIGN(is_last, co_await add_next(view, &time_slice, &after, &due));
         const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
-        auto dropped = co_await drop_some(&due, is_last);
-        CO_TRY(dropped);
+        CO_TRY(co_await drop_some(&due, is_last));
         if (after) pass_.note_partition(base::partition_of(*after));
         const bool go_on = is_last || co_await context_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
@@ -217,8 +215,7 @@ Task<Result<bool>> Collector::add_next(meta::View view, const TimeSlice* time_sl
     for (std::size_t room = kGarbagePage; room > 0;) {
         const std::size_t step = is_behind_ ? room : std::min(room, kGentlyAtOnce);
         const auto list = [&] { return view.garbage(*after, step); };
-        auto listed = co_await kv::read(&context_->control->pool, list);
-        CO_TRY_ASSIGN(const auto entries, listed);
+        CO_TRY_ASSIGN(const auto entries, co_await kv::read(&context_->control->pool, list));
         CO_TRY(add_due(view, entries, due));
         if (entries.size() < step) co_return true;
         *after = entries.back().blob;
@@ -235,11 +232,9 @@ Task<Result<void>> Collector::collect_old() {
     while (place.partition < base::partitions()) {
         const TimeSlice time_slice(context_);
         const std::size_t had = due.size();
-        auto added = co_await add_old(context_->metadata->here(), &time_slice, &place, &due);
-        CO_TRY(added);
+        CO_TRY(co_await add_old(context_->metadata->here(), &time_slice, &place, &due));
         const std::uint64_t rest_ms = rest_after(time_slice, due.size() > had);
-        auto dropped = co_await drop_some(&due, place.partition == base::partitions());
-        CO_TRY(dropped);
+        CO_TRY(co_await drop_some(&due, place.partition == base::partitions()));
         pass_.note_partition(place.partition);
         const bool go_on = co_await context_->pause(rest_ms);
         if (!go_on) co_return Result<void>{};
@@ -261,8 +256,7 @@ Task<Result<void>> Collector::add_old(meta::View view, const TimeSlice* time_sli
             const auto list = [&] {
                 return view.old_garbage(place->partition, before_ms, place->after, step);
             };
-            auto listed = co_await kv::read(&context_->control->pool, list);
-            CO_TRY_ASSIGN(entries, listed);
+            CO_TRY_ASSIGN(entries, co_await kv::read(&context_->control->pool, list));
             CO_TRY(add_due(view, entries, due));
         }
         const bool is_last = entries.size() < step;
@@ -296,8 +290,7 @@ Task<Result<void>> Collector::drop_some(std::vector<Due>* due, bool is_last) {
         std::vector<Due> now(std::make_move_iterator(rest), std::make_move_iterator(due->end()));
         due->erase(rest, due->end());
         const runtime::Time begun = context_->now();
-        auto dropped = co_await drop(std::move(now));
-        CO_TRY(dropped);
+        CO_TRY(co_await drop(std::move(now)));
         if ((is_last && due->empty()) || context_->has_full_disk()) continue;
         const bool go_on =
             co_await context_->pause(std::min(context_->ms_since(begun), kMostRestMs));
@@ -378,8 +371,7 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
         }
         ++in_use;
     }
-    auto removed = co_await remove_here(&due, &left);
-    CO_TRY(removed);
+    CO_TRY(co_await remove_here(&due, &left));
     auto dropped = co_await drop_rows(&due, &left);
     co_return dropped;
 }
@@ -388,10 +380,10 @@ Task<Result<void>> Collector::drop(std::vector<Due> due) {
 Task<Result<std::vector<BlobId>>> Collector::remove_at(NodeId node,
                                                        const std::vector<BlobId>* blobs) {
     if (!context_->is_up(node)) co_return fail(Code::kUnavailable, "a node is down");
-    auto answer = co_await context_->node->options.remote->call(
-        node, objects::RemoteMethod::kRemove, objects::encode_remove(*blobs));
-    CO_TRY(answer);
-    co_return objects::decode_in_use(*answer);
+    CO_TRY_ASSIGN(auto answer,
+                  co_await context_->node->options.remote->call(
+                      node, objects::RemoteMethod::kRemove, objects::encode_remove(*blobs)));
+    co_return objects::decode_in_use(answer);
 }
 
 Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* left) {
@@ -402,8 +394,8 @@ Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* lef
         if (!is_free(blob)) left->in_use.insert(blob);
         return !left->in_use.contains(blob);
     };
-    auto removed = co_await remove_locally(context_, blobs, std::move(may_go));
-    CO_TRY_ASSIGN(const LocalRemoval removal, removed);
+    CO_TRY_ASSIGN(const LocalRemoval removal,
+                  co_await remove_locally(context_, blobs, std::move(may_go)));
     if (removal.error) pass_.note_error(*removal.error);
     for (const BlobId& blob : blobs) {
         if (!is_free(blob) || removal.left.contains(blob)) left->in_use.insert(blob);
@@ -433,8 +425,7 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
         bytes += garbage.bytes;
     }
     if (count == 0) co_return Result<void>{};
-    auto dropped = co_await context_->commit(std::move(command));
-    CO_TRY(dropped);
+    CO_TRY(co_await context_->commit(std::move(command)));
     pass_.note_work();
     counters_.garbage_blobs.add(count);
     counters_.garbage_bytes.add(bytes);
@@ -445,8 +436,7 @@ Task<Result<void>> Collector::drop_rows(const std::vector<Due>* due, const Left*
 // one, however old the request is. A blob without a row may be one that is about to be committed.
 Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     CO_TRY_ASSIGN(const std::vector<BlobId> blobs, objects::decode_remove(payload));
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     const auto find_garbage = [&]() -> Result<Blobs> {
         Blobs garbage;
         for (const BlobId& blob : blobs) {
@@ -456,8 +446,7 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
         }
         return garbage;
     };
-    auto found = co_await kv::read(&context_->control->pool, find_garbage);
-    CO_TRY_ASSIGN(const Blobs garbage, found);
+    CO_TRY_ASSIGN(const Blobs garbage, co_await kv::read(&context_->control->pool, find_garbage));
     Blobs refused;
     MayGo may_go = [this, &garbage, &refused](const BlobId& blob) -> Result<bool> {
         const bool is_garbage = garbage.contains(blob);

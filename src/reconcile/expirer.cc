@@ -38,12 +38,11 @@ runtime::Task<Result<std::string>> recovery_waits_for(const ReconcileContext* co
     CO_TRY_ASSIGN(const proto::Recoveries recoveries, context->metadata->here().recoveries());
     if (recoveries.all_size() <= *finished || !context->options->cluster_status)
         co_return std::string();
-    const auto status = co_await context->options->cluster_status();
-    CO_TRY(status);
+    CO_TRY_ASSIGN(const auto status, co_await context->options->cluster_status());
     bool have_all_told = true;
     bool has_earlier_one_answered = false;
     std::string silent;
-    for (const auto& member : status->members()) {
+    for (const auto& member : status.members()) {
         const bool has_answered = !member.health().version().empty();
         if (!member.health().concerns().recovered_to().empty()) co_return last_step;
         if (member.is_reachable() && !has_answered)
@@ -67,9 +66,8 @@ jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended,
     // Two nodes may think so for a moment, which does no harm.
     CO_TRY_ASSIGN(const bool is_mine, context->is_first_up(context->metadata->here()));
     if (!is_mine) co_return jobs::Next::idle();
-    const auto lacking = co_await recovery_waits_for(context, finished_recoveries);
-    CO_TRY(lacking);
-    if (!lacking->empty()) co_return jobs::Next::waits_for(*lacking);
+    CO_TRY_ASSIGN(const auto lacking, co_await recovery_waits_for(context, finished_recoveries));
+    if (!lacking.empty()) co_return jobs::Next::waits_for(lacking);
     proto::Command command;
     command.mutable_expire()->set_limit(kWorkAtOnce);
     command.mutable_expire()->set_allows_short_days(context->options->allows_short_days);

@@ -5,8 +5,7 @@
 namespace hamster::reconcile {
 
 runtime::Task<Result<std::size_t>> HashedSource::read(base::MutableBytes out) {
-    auto got = co_await source_->read(out);
-    CO_TRY_ASSIGN(const std::size_t length, got);
+    CO_TRY_ASSIGN(const std::size_t length, co_await source_->read(out));
     for (base::Bytes left = out.first(length); !left.empty();) {
         const base::MutableBytes room = block_.spare();
         const std::size_t n = std::min(room.size(), left.size());

@@ -188,10 +188,9 @@ Task<Result<void>> OrphanScan::look_at(std::uint16_t partition, Scan* scan) {
     const bool reads = co_await is_to_be_read(partition, &places, scan);
     if (!reads) co_return Result<void>{};
     read_anyway_.begin(partition);
-    auto listed = co_await list(partition, scan);
-    CO_TRY(listed);
+    CO_TRY_ASSIGN(auto listed, co_await list(partition, scan));
     read_anyway_.end(partition);
-    note(partition, places.version, std::move(*listed), scan);
+    note(partition, places.version, std::move(listed), scan);
     co_return Result<void>{};
 }
 
@@ -224,8 +223,7 @@ Task<Result<OrphanScan::Listing>> OrphanScan::list(std::uint16_t partition, Scan
         std::min<std::uint64_t>(kOrphanPage, context_->shards->sum_of(partition).shards + 1);
     for (std::optional<ShardId> after = last_before(partition);;) {
         if (!std::exchange(scan->has_viewed, true)) {  // so rows and cluster time are up to date
-            const auto viewed = co_await context_->metadata->view();
-            CO_TRY(viewed);
+            CO_TRY(co_await context_->metadata->view());
             scan->time_slice = TimeSlice(context_);
         }
         const runtime::Time asked = context_->now();
@@ -238,10 +236,10 @@ Task<Result<OrphanScan::Listing>> OrphanScan::list(std::uint16_t partition, Scan
         auto work = [this, view = context_->metadata->here(), &listed] {
             return fates_of(view, listed);
         };
-        const auto fates = co_await kv::read(&context_->control->pool, std::move(work));
-        CO_TRY(fates);
+        CO_TRY_ASSIGN(const auto fates,
+                      co_await kv::read(&context_->control->pool, std::move(work)));
         for (std::size_t i = 0; i < listed.size(); ++i) {
-            const Fate fate = (*fates)[i];
+            const Fate fate = fates[i];
             if (fate == Fate::kStays) listing.needed_slots |= bit_of(listed[i].id);
             if (fate == Fate::kExtra) listing.extra_slots |= bit_of(listed[i].id);
             if (fate != Fate::kOrphan && fate != Fate::kExtra) continue;
@@ -257,8 +255,7 @@ Task<Result<OrphanScan::Listing>> OrphanScan::list(std::uint16_t partition, Scan
         scan->hurries |= !listing.extra.empty() && !scan->keeps_extra;
         if (listed.size() < limit) co_return listing;
         after = listed.back().id;
-        const auto rested = co_await rest(scan);
-        CO_TRY(rested);
+        CO_TRY(co_await rest(scan));
     }
 }
 
@@ -376,15 +373,13 @@ Task<Result<void>> OrphanScan::remove_suspects(Scan* scan) {
             std::span(all).subspan(at, left < 2 * kRemovedAtOnce ? left : kRemovedAtOnce);
         at += next.size();
         std::vector<Suspect> some(next.begin(), next.end());
-        auto checked = co_await hold_back_needed(&some);
-        CO_TRY(checked);
+        CO_TRY(co_await hold_back_needed(&some));
         if (context_->is_stopping()) co_return fail(Code::kUnavailable, "the scan ends");
         if (some.empty()) continue;
         // The barrier of the proof above; it changes nothing.
         proto::Command barrier;
         barrier.mutable_drop_garbage();
-        auto passed = co_await context_->metadata->propose(std::move(barrier));
-        CO_TRY(passed);
+        CO_TRY(co_await context_->metadata->propose(std::move(barrier)));
         co_await turns_->acquire(1);
         auto removed = co_await remove_unneeded(std::move(some));
         turns_->release(1);
@@ -398,8 +393,7 @@ Task<Result<void>> OrphanScan::remove_suspects(Scan* scan) {
 // Takes the extra shards out of `suspects` that cannot go now.
 Task<Result<void>> OrphanScan::hold_back_needed(std::vector<Suspect>* suspects) {
     if (std::ranges::count(*suspects, Fate::kExtra, &Suspect::fate) == 0) co_return Result<void>{};
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(meta::View view, viewed);
+    CO_TRY_ASSIGN(meta::View view, co_await context_->metadata->view());
     CO_TRY_ASSIGN(const bool keeps, keeps_extra(view));
     std::erase_if(*suspects, [&](const Suspect& one) {
         return one.fate == Fate::kExtra && (keeps || context_->is_read(one.shard.id.blob));
@@ -433,8 +427,7 @@ Task<Result<void>> OrphanScan::hold_back_needed(std::vector<Suspect>* suspects) 
 
 // After the barrier, in turn.
 Task<Result<void>> OrphanScan::remove_unneeded(std::vector<Suspect> suspects) {
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     auto work = [&]() -> Result<std::vector<Suspect>> {
         std::vector<Suspect> still;
         for (const Suspect& one : suspects) {
@@ -456,8 +449,7 @@ Task<Result<void>> OrphanScan::remove_unneeded(std::vector<Suspect> suspects) {
     std::vector<ShardId> ids;
     ids.reserve(going.size());
     for (const Suspect& one : going) ids.push_back(one.shard.id);
-    auto removed = co_await context_->shards->remove(std::move(ids));
-    CO_TRY(removed);
+    CO_TRY(co_await context_->shards->remove(std::move(ids)));
     for (const Suspect& one : going) note_removed(one);
     const auto extra = std::ranges::count(going, Fate::kExtra, &Suspect::fate);
     const auto orphans = std::ssize(going) - extra;

@@ -207,8 +207,7 @@ Task<Result<void>> Reconciler::pull(base::DiskId disk, objects::BlobPlace blob, 
 
 Task<Result<std::string>> Reconciler::serve_pull(std::string payload) {
     CO_TRY_ASSIGN(objects::PullOrder order, objects::decode_pull(payload));
-    auto pulled = co_await pull(order.disk, std::move(order.blob), order.slot);
-    CO_TRY(pulled);
+    CO_TRY(co_await pull(order.disk, std::move(order.blob), order.slot));
     co_return std::string();
 }
 

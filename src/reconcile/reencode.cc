@@ -109,9 +109,8 @@ jobs::Step Reencoder::step(jobs::Job* job) {
     if (is_widening_) {
         co_await bookmark_.remove();
         co_await resolve_contradictions();
-        auto widened = co_await widen(layout);
-        CO_TRY(widened);
-        co_return pass_.end(std::move(*widened));
+        CO_TRY_ASSIGN(auto widened, co_await widen(layout));
+        co_return pass_.end(std::move(widened));
     }
     if (pause_ && pause_->layout == layout.SerializeAsString() &&
         pause_->disks_up == context_->count_disks().up && context_->now() < pause_->until) {
@@ -156,11 +155,10 @@ jobs::Step Reencoder::reencode_all(proto::Layout layout) {
 Task<Result<bool>> Reencoder::reencode_range(Cursor cursor, proto::Reencode wanted) {
     while (cursor.partition < cursor.end) {
         co_await resolve_contradictions();
-        auto viewed = co_await context_->metadata->view();
-        CO_TRY(viewed);
-        CO_TRY_ASSIGN(const proto::Layout layout, viewed->layout());
+        CO_TRY_ASSIGN(auto viewed, co_await context_->metadata->view());
+        CO_TRY_ASSIGN(const proto::Layout layout, viewed.layout());
         if (layout.reencode().SerializeAsString() != wanted.SerializeAsString()) co_return false;
-        auto found = co_await next(*viewed, wanted, &cursor);
+        auto found = co_await next(viewed, wanted, &cursor);
         if (!found) bookmark_.move_to(cursor.partition + 1U);
         CO_TRY(found);
         bool goes_on = co_await reencode_page(std::move(*found), wanted);
@@ -215,9 +213,8 @@ Task<Result<void>> Reencoder::look_at_space() {
     const runtime::Micros every =
         pause_ || space_.runs_low() ? kLookAtScarceSpaceEvery : kLookAtSpaceEvery;
     if (!ask || context_->now() < looked_at_space_ + every) co_return Result<void>{};
-    const auto status = co_await ask();
-    CO_TRY(status);
-    space_.renew(*status);
+    CO_TRY_ASSIGN(const auto status, co_await ask());
+    space_.renew(status);
     looked_at_space_ = context_->now();
     co_return Result<void>{};
 }
@@ -288,8 +285,7 @@ Result<std::optional<proto::Blob>> Reencoder::to_do(const meta::View& view, base
 
 Task<Result<std::optional<proto::Blob>>> Reencoder::look(base::BlobId blob,
                                                          proto::Reencode wanted) const {
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     co_return to_do(view, blob, wanted);
 }
 
@@ -425,8 +421,7 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
 }
 
 Task<Result<std::optional<proto::Blob>>> Reencoder::row_of(base::BlobId blob) const {
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     co_return view.blob(blob);
 }
 
@@ -451,15 +446,14 @@ Task<void> Reencoder::resolve_contradictions() {
 }
 
 Task<Result<void>> Reencoder::resolve(base::BlobId blob) {
-    auto row = co_await row_of(blob);
-    CO_TRY(row);
-    if (!*row) co_return Result<void>{};  // deleted
-    if ((*row)->hash() == 0) {
+    CO_TRY_ASSIGN(auto row, co_await row_of(blob));
+    if (!row) co_return Result<void>{};  // deleted
+    if (row->hash() == 0) {
         co_return fail(Code::kUnsupported,
                        "a release before 0.4.0 stored it, without the hash that tells which of "
                        "them is wrong; compare the object with its ETag");
     }
-    const meta::BlobEntry entry{blob, std::move(**row)};
+    const meta::BlobEntry entry{blob, std::move(*row)};
     Copy copied = co_await copy(&entry, nullptr);
     CO_TRY(copied.stored);
     auto replaced = co_await replace_by(std::move(*copied.stored), &entry, std::nullopt);
@@ -483,8 +477,8 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, objects::Sto
         *command.mutable_replace_blob()->mutable_by() = *body->blob;
         command.mutable_replace_blob()->set_is_repacked(
             is_to_be_unpacked(entry->blob, body->blob->geometry().has_seal()));
-        auto proposed = co_await context_->metadata->propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        CO_TRY_ASSIGN(const proto::Answer answer,
+                      co_await context_->metadata->propose(std::move(command)));
         switch (answer.status()) {
             case proto::Answer::OK:
                 co_return true;
@@ -495,8 +489,7 @@ Task<Result<bool>> Reencoder::replace(const meta::BlobEntry* entry, objects::Sto
             default:
                 co_return fail(Code::kConflict, answer.detail());
         }
-        auto followed = co_await context_->data_path->follow_layout(*body);
-        CO_TRY_ASSIGN(*body, followed);
+        CO_TRY_ASSIGN(*body, co_await context_->data_path->follow_layout(*body));
         if (!is_better(*body, entry->blob, wanted))
             co_return fail(Code::kUnavailable, "too few nodes are up");
     }

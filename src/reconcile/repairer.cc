@@ -216,20 +216,18 @@ struct ShardCopy {
         const objects::Shape& shape = rebuild->shape();
         if (shape.stripes() == 1) {
             co_await pace(shape.shard_bytes());
-            auto fetched = co_await fetch(0);
-            CO_TRY_ASSIGN(base::Buffer slice, fetched);
+            CO_TRY_ASSIGN(base::Buffer slice, co_await fetch(0));
             auto put = co_await context->shards->put(id, std::move(slice), shards::Mode::kReplace);
             co_return put;
         }
         auto creating = context->shards->create(id, shape.shard_bytes(), shards::Mode::kReplace);
-        auto created = co_await runtime::run_on(loop, std::move(creating));
-        CO_TRY_ASSIGN(const std::unique_ptr<shards::Writer> writer, created);
+        CO_TRY_ASSIGN(const std::unique_ptr<shards::Writer> writer,
+                      co_await runtime::run_on(loop, std::move(creating)));
         for (std::uint32_t at = 0; at < shape.stripes(); at += Repairer::kStripesAtOnce) {
-            auto fetched =
-                co_await fetch_all(at, std::min(shape.stripes(), at + Repairer::kStripesAtOnce));
-            CO_TRY_ASSIGN(Slices slices, fetched);
-            auto appended = co_await runtime::run_on(loop, append(writer.get(), std::move(slices)));
-            CO_TRY(appended);
+            CO_TRY_ASSIGN(
+                Slices slices,
+                co_await fetch_all(at, std::min(shape.stripes(), at + Repairer::kStripesAtOnce)));
+            CO_TRY(co_await runtime::run_on(loop, append(writer.get(), std::move(slices))));
         }
         auto finished = co_await runtime::run_on(loop, writer->finish());
         co_return finished;
@@ -273,8 +271,7 @@ struct ShardCopy {
 
     static Task<Result<void>> append(shards::Writer* writer, Slices slices) {
         for (base::Buffer& slice : slices) {
-            auto appended = co_await writer->append(std::move(slice));
-            CO_TRY(appended);
+            CO_TRY(co_await writer->append(std::move(slice)));
         }
         co_return Result<void>{};
     }

@@ -106,8 +106,7 @@ Task<Result<void>> Resealer::reseal_partition(const Keys* keys, std::uint16_t pa
             *command.mutable_reseal() = order_for(view, *key, blobs);
             const auto count = static_cast<std::uint64_t>(command.reseal().bodies_size());
             if (count == 0) continue;
-            auto done = co_await context_->commit(std::move(command));
-            CO_TRY(done);
+            CO_TRY(co_await context_->commit(std::move(command)));
             resealed_.add(count);
             pass_.note_work();
             co_await bookmark_.save();
@@ -152,8 +151,7 @@ Task<Result<Resealer::Keys>> Resealer::drop_old() {
         if (are_all_needed && !base::planted(base::Bug::kStragglerLost)) continue;
         proto::Command command;
         command.mutable_drop_master_versions()->set_name(key.name());
-        auto dropped = co_await context_->commit(std::move(command));
-        CO_TRY(dropped);
+        CO_TRY(co_await context_->commit(std::move(command)));
     }
     co_return left;
 }

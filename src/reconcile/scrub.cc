@@ -67,8 +67,7 @@ jobs::Step Scrubber::step(jobs::Job* job) {
         is_hurried_ = true;
     }
     auto reading = segment_ > 0 ? next_segment() : page();
-    auto read = co_await std::move(reading);
-    CO_TRY_ASSIGN(const bool is_at_end, read);
+    CO_TRY_ASSIGN(const bool is_at_end, co_await std::move(reading));
     if (!is_at_end || is_asked_) {
         if (context_->now() - saved_at_ >= kSaveEvery) co_await save();
         co_return jobs::Next::more().after({});
@@ -87,13 +86,12 @@ jobs::Step Scrubber::step(jobs::Job* job) {
 
 // Damage in the index is found by reading it. Never true: the segments follow.
 Task<Result<bool>> Scrubber::page() {
-    const auto listed = co_await context_->shards->page(after_, kListedAtOnce);
-    CO_TRY(listed);
+    CO_TRY_ASSIGN(const auto listed, co_await context_->shards->page(after_, kListedAtOnce));
     report_.percent = 0;
-    if (!listed->empty()) pass_.note_work();
-    co_await pace_in_steps(listed->size() * (is_hurried_ ? kRowBytes : kCalmRowBytes));
-    if (listed->size() == kListedAtOnce) {
-        after_ = listed->back().id;
+    if (!listed.empty()) pass_.note_work();
+    co_await pace_in_steps(listed.size() * (is_hurried_ ? kRowBytes : kCalmRowBytes));
+    if (listed.size() == kListedAtOnce) {
+        after_ = listed.back().id;
     } else {
         after_.reset();
         segment_ = 1;
@@ -105,8 +103,8 @@ Task<Result<bool>> Scrubber::page() {
 // A pass that was asked for also follows the small shards that a compaction has moved.
 Task<Result<bool>> Scrubber::next_segment() {
     const std::uint32_t small_below = is_hurried_ ? UINT32_MAX : new_segments_;
-    auto listed = co_await context_->shards->list_segment(segment_, small_below);
-    CO_TRY_ASSIGN(const std::optional<shards::SegmentShards> next, listed);
+    CO_TRY_ASSIGN(const std::optional<shards::SegmentShards> next,
+                  co_await context_->shards->list_segment(segment_, small_below));
     if (!next) co_return true;
     report_.percent = next->percent;
     const std::uint64_t all = context_->shards->stats().live_bytes;

@@ -98,8 +98,7 @@ jobs::Step Stocktaking::take_stock() {
 
 // Goes on by some partitions whose sums match, or by a page of rows.
 Task<Result<std::vector<shards::ShardId>>> Stocktaking::next_absent() {
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     CO_TRY_ASSIGN(const auto places, view.places(partition_));
     if (layout.version() > 0) partition_ = base::partitions();
@@ -116,12 +115,11 @@ Task<Result<std::vector<shards::ShardId>>> Stocktaking::next_absent() {
         std::uint16_t end = partition_ + 1;
         while (end < base::partitions() && !sums.is_summed(end)) ++end;
         auto work = [&] { return read_stock(context_, view, partition_, end, after_); };
-        auto page = co_await runtime::run_blocking(&context_->control->pool, work,
-                                                   runtime::WorkKind::kBackground);
-        CO_TRY(page);
-        after_ = page->last;
+        CO_TRY_ASSIGN(auto page, co_await runtime::run_blocking(&context_->control->pool, work,
+                                                                runtime::WorkKind::kBackground));
+        after_ = page.last;
         partition_ = after_ ? base::partition_of(*after_) : end;
-        absent = std::move(page->absent);
+        absent = std::move(page.absent);
         if (after_ || !absent.empty()) break;
     }
     co_return absent;

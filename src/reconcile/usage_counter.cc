@@ -27,8 +27,7 @@ jobs::Step count_some_usage(const ReconcileContext* context) {
     if (!has_work) co_return jobs::Next::idle();
     proto::Command command;
     command.mutable_count_usage()->set_limit(kUsageWorkAtOnce);
-    auto counted = co_await context->commit(std::move(command));
-    CO_TRY(counted);
+    CO_TRY(co_await context->commit(std::move(command)));
     co_return jobs::Next::more();
 }
 

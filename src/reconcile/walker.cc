@@ -107,8 +107,7 @@ Task<void> Walker::round(bool all, Round* round) {
 Task<Result<void>> Walker::survey(bool all, Pass* pass) {
     const std::uint64_t doubts = doubts_;
     const bool is_doubted = doubts_all();
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View now_view, viewed);
+    CO_TRY_ASSIGN(const meta::View now_view, co_await context_->metadata->view());
     CO_TRY_ASSIGN(const proto::Layout layout, now_view.layout());
     const bool is_laid_out = layout.version() > 0;
     const std::uint64_t interval_ms = context_->options->full_walk_interval_ms;

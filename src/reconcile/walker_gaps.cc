@@ -130,11 +130,10 @@ runtime::Task<Result<Walker::Sample>> Walker::sample_of(meta::View view,
             shapes.push_back(shape);
         }
     }
-    const auto found = co_await context_->shards->look_up_all(expected);
-    CO_TRY(found);
+    CO_TRY_ASSIGN(const auto found, co_await context_->shards->look_up_all(expected));
     Sample sample;
     for (std::size_t i = 0; i < expected.size(); ++i) {
-        if (!Repairer::is_present((*found)[i], shapes[i])) sample.lost.push_back(expected[i]);
+        if (!Repairer::is_present(found[i], shapes[i])) sample.lost.push_back(expected[i]);
     }
     const bool has_seen_all = blobs.size() < kSampledBlobs;
     sample.is_all = has_seen_all;

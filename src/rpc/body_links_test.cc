@@ -38,9 +38,8 @@ std::unique_ptr<BodyLinks> links_of(Node* node, const std::vector<runtime::World
 }
 
 Task<Answer> in_one_piece(Task<Result<Parcel>> call) {
-    auto answer = co_await std::move(call);
-    CO_TRY(answer);
-    co_return base::joined(std::move(*answer));
+    CO_TRY_ASSIGN(auto answer, co_await std::move(call));
+    co_return base::joined(std::move(answer));
 }
 
 class RpcBodies : public Scene {

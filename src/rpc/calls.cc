@@ -20,9 +20,8 @@ runtime::Task<Result<base::Parcel>> Calls::wait_for(PendingPtr pending) {
 }
 
 runtime::Task<Result<std::string>> Calls::wait_for_head(PendingPtr pending) {
-    auto answer = co_await wait_for(std::move(pending));
-    CO_TRY(answer);
-    co_return std::move(answer->head);
+    CO_TRY_ASSIGN(auto answer, co_await wait_for(std::move(pending)));
+    co_return std::move(answer.head);
 }
 
 Calls::PendingPtr Calls::add(runtime::Time deadline) {

@@ -47,8 +47,7 @@ runtime::Task<Result<void>> Connection::greet() {
     if (dialled) {
         Frame hello{.kind = FrameKind::kHello,
                     .payload = encode_hello(hello_of(*endpoint_, lane_, expected_))};
-        auto written = co_await write_frame(stream_.get(), std::move(hello));
-        CO_TRY(written);
+        CO_TRY(co_await write_frame(stream_.get(), std::move(hello)));
     }
     auto frame = co_await read_frame();
     if (has_ended()) co_return std::unexpected(reason_);
@@ -69,8 +68,7 @@ runtime::Task<Result<void>> Connection::greet() {
     if (!dialled && (checked || is_other_epoch_)) {
         Frame hello{.kind = FrameKind::kHello,
                     .payload = encode_hello(hello_of(*endpoint_, lane_, expected_))};
-        auto written = co_await write_frame(stream_.get(), std::move(hello));
-        CO_TRY(written);
+        CO_TRY(co_await write_frame(stream_.get(), std::move(hello)));
     }
     if (!checked) co_await refuse(checked.error());
     co_return checked;
@@ -140,10 +138,9 @@ runtime::Task<Result<Frame>> Connection::read_frame() {
         if (frame) co_return std::move(*frame);
         base::MutableBytes room = reader_.spare();
         if (lane_ == Lane::kBodies) room = room.first(std::min(room.size(), kReadBetweenBodies));
-        auto n = co_await stream_->read_some(room);
-        CO_TRY(n);
-        if (*n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
-        reader_.received(*n);
+        CO_TRY_ASSIGN(auto n, co_await stream_->read_some(room));
+        if (n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
+        reader_.received(n);
         heard_ = clock().now();
     }
     co_return std::unexpected(reason_);
@@ -156,10 +153,9 @@ runtime::Task<Result<base::Buffer>> Connection::read_body(Frame* frame) {
     body.resize(length);
     base::MutableBytes missing = body.writable().subspan(reader_.take(body.writable()));
     while (!missing.empty()) {
-        auto n = co_await stream_->read_some(missing);
-        CO_TRY(n);
-        if (*n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
-        missing = missing.subspan(*n);
+        CO_TRY_ASSIGN(auto n, co_await stream_->read_some(missing));
+        if (n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
+        missing = missing.subspan(n);
         heard_ = clock().now();
     }
     co_return body;

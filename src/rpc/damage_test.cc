@@ -65,8 +65,7 @@ class DamagedStream final : public runtime::Stream {
             byte = static_cast<char>(byte ^ (1 << damage->bit));
         }
         std::vector<base::Bytes> whole{base::as_bytes(bytes)};
-        auto written = co_await inner->write(std::move(whole));
-        CO_TRY(written);
+        CO_TRY(co_await inner->write(std::move(whole)));
         if (here && damage->cut) {
             co_await inner->shutdown();
             inner->close();

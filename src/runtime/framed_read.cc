@@ -20,8 +20,7 @@ std::optional<bool> is_on_slow_device(const File* file) {
 Task<FramedRead> read_and_unframe(File* file, Framing framing) {
     base::Buffer all(framing.bytes());
     all.resize(framing.bytes());
-    auto got = co_await file->read(framing.offset, all.writable());
-    CO_TRY_ASSIGN(const std::size_t size, got);
+    CO_TRY_ASSIGN(const std::size_t size, co_await file->read(framing.offset, all.writable()));
     all.resize(size);
     co_return unframe(std::move(all), framing);
 }

@@ -78,8 +78,7 @@ Task<void> detail::call_on_pool(BlockingPool* pool, void (*call)(void*), void* s
 }
 
 Task<Result<std::string>> read_file(Disk* disk, std::string path, std::size_t limit) {
-    auto opened = co_await disk->open(path, Disk::Mode::kRead);
-    CO_TRY_ASSIGN(auto file, std::move(opened));
+    CO_TRY_ASSIGN(auto file, co_await disk->open(path, Disk::Mode::kRead));
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     if (size > limit) co_return fail(Code::kTooLarge, path + " is larger than expected");
     std::string content(size, '\0');
@@ -99,13 +98,11 @@ std::string parent_of(const std::string& path) {
 }
 
 Task<Result<void>> write_temporary(Disk* disk, std::string path, std::string content) {
-    auto opened = co_await disk->open(path, Disk::Mode::kCreate);
-    CO_TRY_ASSIGN(auto file, std::move(opened));
+    CO_TRY_ASSIGN(auto file, co_await disk->open(path, Disk::Mode::kCreate));
     auto cleared = co_await file->truncate(0);  // a leftover of a crash
     CO_TRY(std::move(cleared));
     std::vector<Bytes> pieces{base::as_bytes(content)};
-    auto written = co_await file->write(0, std::move(pieces));
-    CO_TRY(std::move(written));
+    CO_TRY(co_await file->write(0, std::move(pieces)));
     auto synced = co_await file->sync();
     co_return synced;
 }
@@ -122,8 +119,7 @@ Task<Result<void>> write_file(Disk* disk, std::string path, std::string content)
         (void)removed;  // the next attempt overwrites it
         co_return written;
     }
-    auto renamed = co_await disk->rename(temporary, path);
-    CO_TRY(std::move(renamed));
+    CO_TRY(co_await disk->rename(temporary, path));
     auto synced = co_await disk->sync_dir(parent_of(path));
     co_return synced;
 }

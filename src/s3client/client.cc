@@ -159,11 +159,9 @@ Task<Outcome<http::Response>> Client::open(Call call) {
 
 Task<Outcome<http::Answer>> Client::ask(Call call) {
     const std::size_t max_bytes = call.max_answer_bytes;
-    auto response = co_await open(std::move(call));
-    CO_TRY(response);
-    auto body = co_await rest_of_answer(&*response, max_bytes);
-    CO_TRY(body);
-    co_return http::Answer{response->head(), std::move(*body)};
+    CO_TRY_ASSIGN(auto response, co_await open(std::move(call)));
+    CO_TRY_ASSIGN(auto body, co_await rest_of_answer(&response, max_bytes));
+    co_return http::Answer{response.head(), std::move(body)};
 }
 
 Task<Outcome<>> Client::put(Put put, Time deadline) {
@@ -186,8 +184,7 @@ Task<Outcome<>> Client::put(Put put, Time deadline) {
         call.headers.push_back(
             {"x-amz-object-lock-retain-until-date", base::iso8601(put.retention->until_ms())});
     }
-    auto answer = co_await ask(std::move(call));
-    CO_TRY(answer);
+    CO_TRY(co_await ask(std::move(call)));
     co_return Outcome<>();
 }
 

@@ -203,9 +203,8 @@ Task<Outcome<VersionPage>> list_generations(Client* client, Listing listing) {
         if (all.size() > kMostOfOneKey) co_return bad_listing("a key has too many generations");
         Call call = call_to_list(listing);
         call.headers.push_back({"x-amz-interop-list-objects-format", "enabled"});
-        const auto answer = co_await client->ask(std::move(call));
-        CO_TRY(answer);
-        CO_TRY_ASSIGN(VersionPage page, versions_in(answer->body, listing));
+        CO_TRY_ASSIGN(const auto answer, co_await client->ask(std::move(call)));
+        CO_TRY_ASSIGN(VersionPage page, versions_in(answer.body, listing));
         std::erase_if(page.versions, [&after](const auto& one) { return one.key == after; });
         std::ranges::move(page.versions, std::back_inserter(all));
         has_more = page.is_truncated;
@@ -305,9 +304,8 @@ Outcome<VersionPage> versions_in(std::string_view body, const Listing& listing) 
 Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing) {
     if (!listing.has_versions || !client->lists_as_google) {
         Call call = call_to_list(listing);
-        const auto answer = co_await client->ask(std::move(call));
-        CO_TRY(answer);
-        auto page = versions_in(answer->body, listing);
+        CO_TRY_ASSIGN(const auto answer, co_await client->ask(std::move(call)));
+        auto page = versions_in(answer.body, listing);
         if (page || !page.error().is_unsupported()) co_return page;
     }
     auto page = co_await list_generations(client, std::move(listing));

@@ -70,11 +70,9 @@ runtime::Task<Result<void>> Compactor::rewrite(SegmentRef segment) {
     const std::uint64_t before = segment->live;
     LOG_DEBUG("shards", "compacting segment {}", segment->id);
     if (segment->lane == Lane::kSmall) {
-        auto done = co_await rewrite_small(segment);
-        CO_TRY(done);
+        CO_TRY(co_await rewrite_small(segment));
     } else {
-        auto done = co_await rewrite_large(segment);
-        CO_TRY(done);
+        CO_TRY(co_await rewrite_large(segment));
     }
     if (segment->live > 0) {
         // A header is damaged, or a sector unreadable: the bytes stay where they are until repair
@@ -129,8 +127,7 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
     std::size_t bytes = 0;
     for (std::size_t seen = 1;; ++seen) {
         if (seen % kRecordsPerTurn == 0) co_await core_->world->clock.sleep(runtime::Micros(0));
-        auto step = co_await window.next();
-        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
+        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, co_await window.next());
         if (record) {
             const ShardId id{record->header.blob, record->header.slot};
             const auto row = co_await core_->index->fetch(id);
@@ -148,8 +145,7 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
         }
         const bool is_full = bytes >= SmallLane::kGroupBytes || appends.size() == kMovesAtOnce;
         if (is_full || (!record && !appends.empty())) {
-            auto done = co_await append_all(std::exchange(appends, {}));
-            CO_TRY(done);
+            CO_TRY(co_await append_all(std::exchange(appends, {})));
             bytes = 0;
         }
         if (!record || core_->stopping) co_return Result<void>();
@@ -160,20 +156,17 @@ runtime::Task<Result<void>> Compactor::rewrite_large(SegmentRef segment) {
     std::optional<ShardId> last;
     for (;;) {
         const auto list = [&] { return core_->index->in_segment(segment->id, last, 64); };
-        auto listed = co_await core_->index->read(list);
-        CO_TRY_ASSIGN(const std::vector<ShardId> ids, listed);
+        CO_TRY_ASSIGN(const std::vector<ShardId> ids, co_await core_->index->read(list));
         if (ids.empty() || core_->stopping) co_return Result<void>();
         for (const ShardId& id : ids) {
-            auto moved = co_await move_shard(segment, id);
-            CO_TRY(moved);
+            CO_TRY(co_await move_shard(segment, id));
         }
         last = ids.back();
     }
 }
 
 runtime::Task<Result<void>> Compactor::move_shard(SegmentRef segment, ShardId id) {
-    auto found = co_await core_->index->fetch(id);
-    CO_TRY_ASSIGN(const std::optional<Row> row, found);
+    CO_TRY_ASSIGN(const std::optional<Row> row, co_await core_->index->fetch(id));
     if (!row || !row->large) co_return Result<void>();
     Geometry moved = *row->large;
     moved.extents.clear();
@@ -217,8 +210,7 @@ runtime::Task<Result<void>> Compactor::move_shard(SegmentRef segment, ShardId id
 
 runtime::Task<Result<SliceRead>> Compactor::read_place(SegmentRef segment, SlicePlace place,
                                                        ShardId id, std::uint32_t stripe) {
-    auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
+    CO_TRY_ASSIGN(const OpenFile file, co_await core_->files.open(segment->file));
     auto read = co_await read_record(file, segment, place, id, stripe);
     if (!read) read = co_await read_record(file, segment, place, id, stripe);  // it may pass
     if (read || read.error().code != Code::kIo) co_return read;

@@ -140,8 +140,7 @@ Task<void> do_put(Trial* run, ShardId id, Mode mode) {
 // Until it is finished the shard that it is to replace is read.
 Task<Result<void>> stream(Trial* run, ShardId id, Writer* writer, Content content, int count) {
     for (int i = 0; i < count; ++i) {
-        auto done = co_await writer->append(buffer_of(content.at(static_cast<std::uint32_t>(i))));
-        CO_TRY(done);
+        CO_TRY(co_await writer->append(buffer_of(content.at(static_cast<std::uint32_t>(i)))));
         if (run->random().below(4) == 0) {
             co_await run->scene.machine.world().clock.sleep(runtime::Micros(300));
         }

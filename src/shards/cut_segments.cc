@@ -87,8 +87,7 @@ runtime::Task<Result<std::uint64_t>> filled_of_small(Core* core, SegmentRef segm
         &core->files, segment, (filled - back) / base::kBlock * base::kBlock,
         std::min<std::uint64_t>(segment->end, base::round_up(filled + kMaxSpan, base::kBlock)));
     while (true) {
-        auto step = co_await window.next();
-        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
+        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, co_await window.next());
         if (!record) co_return filled + base::kBlock > segment->end ? segment->end : filled;
         if (record->payload_ok) filled = std::max<std::uint64_t>(filled, record->next);
     }
@@ -107,8 +106,7 @@ runtime::Task<Result<std::uint64_t>> filled_of_large(Core* core, SegmentRef segm
     CO_TRY_ASSIGN(const auto ids, listed);
     std::uint64_t end = 0;
     for (const ShardId& id : ids) {
-        auto found = co_await core->index->fetch(id);
-        CO_TRY_ASSIGN(const std::optional<Row> row, found);
+        CO_TRY_ASSIGN(const std::optional<Row> row, co_await core->index->fetch(id));
         if (row && row->large) end = std::max(end, end_in(*row->large, segment->id));
     }
     const std::uint64_t filled = co_await zeros_before(core, segment, end, kSegmentStart);
@@ -126,8 +124,7 @@ runtime::Task<Result<void>> find_cut_shards(Core* core, BySegment sizes) {
         if (size >= segment->end) {
             auto look = segment->lane == Lane::kSmall ? filled_of_small(core, segment)
                                                       : filled_of_large(core, segment, size);
-            auto filled = co_await std::move(look);
-            CO_TRY_ASSIGN(size, filled);
+            CO_TRY_ASSIGN(size, co_await std::move(look));
         }
         if (segment->lane == Lane::kSmall) {
             if (size < segment->end) short_ones.emplace(id, size);

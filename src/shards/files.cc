@@ -72,8 +72,7 @@ runtime::Task<Result<OpenFile>> Files::create(std::string path) {
 runtime::Task<Result<OpenFile>> Files::open_counted(std::string path, runtime::Disk::Mode mode) {
     auto counted = std::make_shared<Counted>();
     counted->place = co_await take_place();
-    auto opened = co_await control_->disk.open(std::move(path), mode);
-    CO_TRY_ASSIGN(counted->file, opened);
+    CO_TRY_ASSIGN(counted->file, co_await control_->disk.open(std::move(path), mode));
     meters_->set_open_segments(count());
     runtime::File* const file = counted->file.get();
     co_return OpenFile(std::move(counted), file);

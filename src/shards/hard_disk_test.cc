@@ -21,12 +21,11 @@ class OnAHardDisk : public testing::Test, public StoreScene {
         disk_.set_faults({.written_bytes_per_s = 150'000'000});
     }
     runtime::Task<Result<void>> upload(std::uint64_t n, std::uint32_t slices) {
-        auto created = co_await store->create(shard(n), std::uint64_t{slices} * kSliceBytes);
-        CO_TRY_ASSIGN(const auto writer, created);
+        CO_TRY_ASSIGN(const auto writer,
+                      co_await store->create(shard(n), std::uint64_t{slices} * kSliceBytes));
         const std::string bytes = pattern(n, kSliceBytes);
         for (std::uint32_t i = 0; i < slices; ++i) {
-            auto appended = co_await writer->append(buffer_of(bytes));
-            CO_TRY(appended);
+            CO_TRY(co_await writer->append(buffer_of(bytes)));
         }
         auto finished = co_await writer->finish();
         if (finished) ended_.push_back(n);

@@ -224,9 +224,7 @@ runtime::Task<Result<Index::Held>> Index::hold(std::span<const ShardId> ids) {
         }
         return {};
     };
-    auto fetched =
-        co_await runtime::run_blocking(&world_->pool, read_cold, runtime::WorkKind::kReads);
-    CO_TRY(fetched);
+    CO_TRY(co_await runtime::run_blocking(&world_->pool, read_cold, runtime::WorkKind::kReads));
     for (std::size_t i = 0; i < cold.size(); ++i) {
         const std::shared_ptr<HeldRow> one = find_held(cold[i]);
         if (!one->is_known) one->set(std::move(rows[i]));  // else a change came in between

@@ -29,8 +29,7 @@ runtime::Task<Result<void>> check_index(Core* core) {
     CO_TRY(read);
     auto work = [index] { return index->check_counts(); };
     if (bytes <= kTinyIndexBytes) co_return co_await index->off_loop(work);
-    auto counted = co_await runtime::run_blocking(&core->world->pool, work);
-    CO_TRY(counted);
+    CO_TRY(co_await runtime::run_blocking(&core->world->pool, work));
     auto removed = co_await core->index_world.disk.remove(note);
     (void)removed;  // mostly there is none; else the next start reads the index again
     co_return Result<void>();

@@ -45,8 +45,7 @@ struct Filled {
 
 // False: there is no n-th row.
 runtime::Task<Result<bool>> lose_row(runtime::World* world, int n) {
-    auto opened = co_await kv::open(world, "shards/index", {});
-    CO_TRY_ASSIGN(const auto store, opened);
+    CO_TRY_ASSIGN(const auto store, co_await kv::open(world, "shards/index", {}));
     const auto snapshot = store->snapshot();
     const auto it = snapshot->iterate();
     for (it->seek(""); it->valid() && n > 0; --n) it->next();
@@ -54,8 +53,7 @@ runtime::Task<Result<bool>> lose_row(runtime::World* world, int n) {
     const auto batch = store->batch();
     batch->erase(it->key());
     CO_TRY(store->write(*batch));
-    auto flushed = co_await store->flush();
-    CO_TRY(flushed);
+    CO_TRY(co_await store->flush());
     co_return true;
 }
 
@@ -95,8 +93,7 @@ TEST(IndexCheck, AStartFreesNothingThatAScanHasMissed) {
 // Gives the rows the values in `rows`, and `rows` those that they had.
 runtime::Task<Result<void>> swap_rows(runtime::World* world,
                                       std::map<std::string, std::string>* rows) {
-    auto opened = co_await kv::open(world, "shards/index", {});
-    CO_TRY_ASSIGN(const auto store, opened);
+    CO_TRY_ASSIGN(const auto store, co_await kv::open(world, "shards/index", {}));
     const auto batch = store->batch();
     for (auto& [key, value] : *rows) {
         if (!value.empty()) batch->put(key, value);

@@ -19,8 +19,7 @@ runtime::Task<Result<void>> IndexTie::clear_home() {
     auto done = co_await disk.make_dir(home_);
     if (done) done = co_await disk.sync_dir(home_.substr(0, home_.rfind('/')));
     CO_TRY(done);
-    auto listed = co_await disk.list(home_);
-    CO_TRY_ASSIGN(std::vector<std::string> names, listed);
+    CO_TRY_ASSIGN(std::vector<std::string> names, co_await disk.list(home_));
     std::erase_if(names, [](const std::string& name) { return name.starts_with(kStampFile); });
     if (!names.empty()) {
         done = co_await disk.remove(home_ + "/" + kStampFile);
@@ -34,8 +33,7 @@ runtime::Task<Result<void>> IndexTie::clear_home() {
 }
 
 runtime::Task<Result<void>> IndexTie::begin(Index* index, bool is_new) {
-    auto cleared = co_await clear_home();
-    CO_TRY(cleared);
+    CO_TRY(co_await clear_home());
     auto read = co_await runtime::read_file(&world_->disk, home_ + "/" + kStampFile, kStampBytes);
     const std::string stamp = std::move(read).value_or("");
     may_be_ahead_ = false;
@@ -69,8 +67,7 @@ runtime::Task<Result<void>> IndexTie::check_newest(Files* files,
     const std::uint64_t from = (newest.end - back) / base::kBlock * base::kBlock;
     Window window(files, found->second, std::max<std::uint64_t>(kSegmentStart, from), newest.end);
     for (;;) {
-        auto step = co_await window.next();
-        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
+        CO_TRY_ASSIGN(const std::optional<ScanRecord> record, co_await window.next());
         if (!record) co_return broken();
         if (record->header.sequence == newest.last_sequence) co_return Result<void>();
     }
@@ -78,8 +75,7 @@ runtime::Task<Result<void>> IndexTie::check_newest(Files* files,
 
 runtime::Task<Result<void>> IndexTie::advance(Index* index) {
     const std::string stamp = next_;
-    auto written = co_await runtime::write_file(&world_->disk, home_ + "/" + kStampFile, stamp);
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(&world_->disk, home_ + "/" + kStampFile, stamp));
     co_return name_next(index, stamp);
 }
 

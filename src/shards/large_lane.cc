@@ -91,8 +91,7 @@ runtime::Task<Result<LargeLane::Room>> LargeLane::reserve_in_turn(std::uint64_t 
         CO_TRY(seal_active());
     }
     if (active_ == nullptr) {
-        auto opened = co_await open_segment();
-        CO_TRY(opened);
+        CO_TRY(co_await open_segment());
     }
     turns.note_device(active_->writing.get());
     const std::uint64_t most = std::min(want, limit - active_->end);

@@ -39,8 +39,7 @@ runtime::Task<Result<void>> LargeWrite::add(base::Buffer slice, std::uint64_t ha
     }
     const std::uint32_t span = large_span(static_cast<std::uint32_t>(slice.size()));
     if (!error_) {
-        auto found = co_await find_room(span);
-        CO_TRY(found);
+        CO_TRY(co_await find_room(span));
     }
     if (error_) co_return std::unexpected(*error_);
     co_await core_->write_budget.acquire(span);
@@ -66,8 +65,7 @@ runtime::Task<Result<void>> LargeWrite::find_room(std::uint32_t span) {
     } else {
         want_slices_ = std::min<std::uint64_t>(want_slices_ * 2, 256);
     }
-    auto room = co_await lane_->reserve(stride, std::min(want * stride, kMaxReserve));
-    CO_TRY_ASSIGN(room_, room);
+    CO_TRY_ASSIGN(room_, co_await lane_->reserve(stride, std::min(want * stride, kMaxReserve)));
     // One pin per segment is enough; reserve() adds one each time.
     if (!pinned_.insert(room_.segment).second) --room_.segment->pins;
     co_return Result<void>();
@@ -188,8 +186,7 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
     const SegmentRef segment = pieces->front().segment;
     // Sealed meanwhile, it may have been closed. Nothing is written yet: a failure harms this shard
     // only.
-    auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
+    CO_TRY_ASSIGN(const OpenFile file, co_await core_->files.open(segment->file));
     if (segment->poisoned) co_return fail(segment->poisoned_by, "a write to this segment failed");
     std::vector<base::Bytes> parts;
     std::uint64_t bytes = 0;

@@ -14,8 +14,8 @@ namespace {
 using FileContents = std::map<std::string, std::string>;
 
 runtime::Task<Result<void>> sync_segment(runtime::Disk* disk, std::string path) {
-    auto opened = co_await disk->open(std::move(path), runtime::Disk::Mode::kReadWrite);
-    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file,
+                  co_await disk->open(std::move(path), runtime::Disk::Mode::kReadWrite));
     auto synced = co_await file->sync();
     co_return synced;
 }

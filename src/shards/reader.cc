@@ -61,8 +61,8 @@ runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<cons
         .tail_bytes = small ? 0 : large_span(place.length) - place.length,
         .ahead = ahead};
     SliceRead out;
-    auto got = co_await runtime::read_framed(file.get(), framing);
-    CO_TRY_ASSIGN(std::optional<runtime::Framed> read, got);
+    CO_TRY_ASSIGN(std::optional<runtime::Framed> read,
+                  co_await runtime::read_framed(file.get(), framing));
     if (!read) co_return out;
     auto header = decode_header(base::Bytes(read->frame).last(kHeaderBytes));
     if (header) {

@@ -153,8 +153,7 @@ runtime::Task<void> Reclaimer::empty(std::vector<SegmentRef> dead) {
 }
 
 runtime::Task<Result<void>> Reclaimer::cut_down(SegmentRef segment) {
-    auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
+    CO_TRY_ASSIGN(const OpenFile file, co_await core_->files.open(segment->file));
     auto cut = co_await file->truncate(kSegmentStart);
     co_return cut;
 }

@@ -25,14 +25,12 @@ runtime::Task<Result<std::optional<base::Buffer>>> read_first_trailer(Files* fil
                                                                       std::uint32_t length) {
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
-    auto opened = co_await files->open(std::move(file));
-    CO_TRY_ASSIGN(const OpenFile open, opened);
+    CO_TRY_ASSIGN(const OpenFile open, co_await files->open(std::move(file)));
     BadBlocks bad;
     const std::uint64_t at = extent.offset + large_span(length) - base::kBlock;
-    auto got = co_await salvage(open.get(), at, block.writable(), &bad);
-    CO_TRY(got);
+    CO_TRY_ASSIGN(auto got, co_await salvage(open.get(), at, block.writable(), &bad));
     if (!bad.empty()) co_return std::nullopt;
-    if (*got < base::kBlock) std::ranges::fill(block.writable(), std::byte{0});
+    if (got < base::kBlock) std::ranges::fill(block.writable(), std::byte{0});
     co_return std::optional(std::move(block));
 }
 
@@ -50,13 +48,10 @@ bool has_hole(const Geometry& geometry, const std::vector<Hole>& holes) {
 runtime::Task<Result<void>> Recovery::make_directory() {
     const std::string dir = core_->segments_dir.substr(0, core_->segments_dir.rfind('/'));
     const std::size_t slash = dir.rfind('/');
-    auto made = co_await core_->world->disk.make_dir(core_->segments_dir);
-    CO_TRY(made);
-    auto named = co_await core_->world->disk.sync_dir(dir);
-    CO_TRY(named);
-    named = co_await core_->world->disk.sync_dir(slash == std::string::npos ? ""
-                                                                            : dir.substr(0, slash));
-    CO_TRY(named);
+    CO_TRY(co_await core_->world->disk.make_dir(core_->segments_dir));
+    CO_TRY(co_await core_->world->disk.sync_dir(dir));
+    CO_TRY(co_await core_->world->disk.sync_dir(slash == std::string::npos ? ""
+                                                                           : dir.substr(0, slash)));
     co_return co_await make_mark();
 }
 
@@ -66,16 +61,14 @@ runtime::Task<Result<void>> Recovery::run() {
     CO_TRY(marked);
     auto done = co_await attempt();
     if (!done && done.error().code == Code::kCorrupt) {
-        auto works = co_await check_disk();
-        CO_TRY(works);
+        CO_TRY(co_await check_disk());
         if (core_->tie != nullptr && core_->tie->was_broken()) {
             LOG_INFO("shards", "{}: {}: rebuilding it", core_->index_dir, done.error().context);
         } else {
             LOG_WARN("shards", "the index is damaged ({}): rebuilding it", done.error().context);
         }
         core_->index.reset();
-        auto wiped = co_await wipe_index();
-        CO_TRY(wiped);
+        CO_TRY(co_await wipe_index());
         done = co_await attempt();
     }
     co_return done;
@@ -118,15 +111,13 @@ runtime::Task<Result<void>> Recovery::make_mark() {
 // kIo: nothing can be read. That is no damage to work around, and no reason to give up an index.
 runtime::Task<Result<void>> Recovery::check_disk() {
     runtime::Disk& disk = core_->world->disk;
-    auto listed = co_await disk.list(core_->segments_dir);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names, co_await disk.list(core_->segments_dir));
     Result<void> outcome;
     for (std::size_t i = 1; i <= std::min(kFilesTried, names.size()); ++i) {
         const std::string path = core_->segments_dir + "/" + names[names.size() - i];
-        auto opened = co_await disk.open(path, runtime::Disk::Mode::kRead);
-        CO_TRY(opened);
+        CO_TRY_ASSIGN(auto opened, co_await disk.open(path, runtime::Disk::Mode::kRead));
         std::byte first{};
-        auto got = co_await (*opened)->read(0, base::MutableBytes(&first, 1));
+        auto got = co_await opened->read(0, base::MutableBytes(&first, 1));
         if (got || got.error().code != Code::kIo) co_return Result<void>();
         outcome = fail(std::move(got).error(), "no segment can be read");
     }
@@ -150,32 +141,24 @@ runtime::Task<Result<void>> Recovery::attempt() {
     rebuild_ = false;
     purged_ = false;
     replayed_ = 0;
-    auto index = co_await open_index();
-    CO_TRY(index);
-    auto segments = co_await open_segments();
-    CO_TRY(segments);
+    CO_TRY(co_await open_index());
+    CO_TRY(co_await open_segments());
     if (core_->tie != nullptr) {
-        auto fits = co_await core_->tie->check_newest(&core_->files, &states_, &opened_);
-        CO_TRY(fits);
+        CO_TRY(co_await core_->tie->check_newest(&core_->files, &states_, &opened_));
     }
     CO_TRY(check_missing());
     auto adopted = co_await core_->index->off_loop([&] { return adopt_states(); });
     CO_TRY(adopted);
-    auto whole = co_await check_index(core_);
-    CO_TRY(whole);
-    auto summed = co_await renew_sums(core_);
-    CO_TRY_ASSIGN(const bool has_new_sums, summed);
+    CO_TRY(co_await check_index(core_));
+    CO_TRY_ASSIGN(const bool has_new_sums, co_await renew_sums(core_));
     auto holes = co_await core_->index->off_loop([&] { return core_->index->holes(); });
     CO_TRY_ASSIGN(holes_, holes);
     auto loaded = co_await core_->index->off_loop([&] { return unread_.load(); });
     CO_TRY(loaded);
-    auto replayed = co_await replay_all();
-    CO_TRY(replayed);
+    CO_TRY(co_await replay_all());
     CO_TRY(unread_.conclude());
-    auto looked = co_await find_cut_shards(core_, size_);
-    CO_TRY(looked);
-    auto settled = co_await settle_all();
-    CO_TRY(settled);
+    CO_TRY(co_await find_cut_shards(core_, size_));
+    CO_TRY(co_await settle_all());
     reclaimer_->add(holes_);
     if (rebuild_) {
         CO_TRY(core_->index->mark_created());
@@ -197,8 +180,8 @@ runtime::Task<Result<void>> Recovery::open_index() {
     options.open_tables = core_->share.open_tables;
     options.stalls = core_->options.index_stalls;
     options.scan_faults = core_->options.scan_faults;
-    auto opened = co_await kv::open(&core_->index_world, core_->index_dir, options);
-    CO_TRY_ASSIGN(std::unique_ptr<kv::Store> store, opened);
+    CO_TRY_ASSIGN(std::unique_ptr<kv::Store> store,
+                  co_await kv::open(&core_->index_world, core_->index_dir, options));
     core_->index = std::make_unique<Index>(std::move(store), core_->world,
                                            core_->index_world.disk.drive_of(core_->index_dir));
     auto found = co_await core_->index->off_loop([&] { return core_->index->exists(); });
@@ -227,25 +210,22 @@ runtime::Task<Result<void>> Recovery::wipe_index() {
     if (!listed && listed.error().code == Code::kNotFound) co_return Result<void>();
     CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
     for (const std::string& name : names) {
-        auto removed = co_await core_->index_world.disk.remove(core_->index_dir + "/" + name);
-        CO_TRY(removed);
+        CO_TRY(co_await core_->index_world.disk.remove(core_->index_dir + "/" + name));
     }
     auto synced = co_await core_->index_world.disk.sync_dir(core_->index_dir);
     co_return synced;
 }
 
 runtime::Task<Result<void>> Recovery::open_segments() {
-    auto listed = co_await core_->world->disk.list(core_->segments_dir);
-    CO_TRY_ASSIGN(const std::vector<std::string> names, listed);
+    CO_TRY_ASSIGN(const std::vector<std::string> names,
+                  co_await core_->world->disk.list(core_->segments_dir));
     for (const std::string& name : names) {
         if (name.ends_with(kNewSuffix)) {
             if (core_->options.is_read_only) continue;
-            auto removed = co_await core_->world->disk.remove(core_->segments_dir + "/" + name);
-            CO_TRY(removed);
+            CO_TRY(co_await core_->world->disk.remove(core_->segments_dir + "/" + name));
             continue;
         }
-        auto opened = co_await open_segment(name);
-        CO_TRY(opened);
+        CO_TRY(co_await open_segment(name));
     }
     co_return Result<void>();
 }
@@ -269,8 +249,7 @@ runtime::Task<Result<void>> Recovery::open_segment(std::string file_name) {
         size_[name->id] = state->second.end;
     } else {
         CO_TRY_ASSIGN(const OpenFile open, opened);
-        auto read = co_await read_segment_head(open.get(), *name);
-        CO_TRY_ASSIGN(head, read);
+        CO_TRY_ASSIGN(head, co_await read_segment_head(open.get(), *name));
         CO_TRY_ASSIGN(size_[name->id], open->size());
     }
     if (state == states_.end()) {  // it would count as empty, and be deleted
@@ -280,8 +259,7 @@ runtime::Task<Result<void>> Recovery::open_segment(std::string file_name) {
         CO_TRY(unknown);
     }
     if (head.has_bad_blocks) {
-        auto works = co_await check_disk();
-        CO_TRY(works);
+        CO_TRY(co_await check_disk());
         LOG_WARN("shards", "{}: the disk cannot read all of its header. Check the disk", file_name);
     }
     if (head.header) {
@@ -449,14 +427,12 @@ runtime::Task<Result<void>> Recovery::replay_all() {
         const SegmentRef segment = core_->table.find(range.segment);
         if (segment == nullptr || segment->epoch != range.epoch || !states_.contains(segment->id))
             continue;
-        auto done = co_await replay(segment, range.from, range.to);
-        CO_TRY(done);
+        CO_TRY(co_await replay(segment, range.from, range.to));
     }
     for (const auto& [id, segment] : core_->table.all()) {
         if (segment->lane != Lane::kSmall || segment->sealed) continue;
         const bool has_more = segment->disk > segment->end;
-        auto done = co_await replay(segment, segment->end, size_[id]);
-        CO_TRY(done);
+        CO_TRY(co_await replay(segment, segment->end, size_[id]));
         if (has_more) warn_if_short(*segment);
     }
     co_return Result<void>();
@@ -485,12 +461,10 @@ runtime::Task<Result<void>> Recovery::replay(SegmentRef segment, std::uint64_t f
         Change change = core_->change();
         change.touch(segment->id);
         for (std::size_t n = 0; n < kBatchRows; ++n) {
-            auto step = co_await state.window.next();
-            CO_TRY_ASSIGN(const std::optional<ScanRecord> record, step);
+            CO_TRY_ASSIGN(const std::optional<ScanRecord> record, co_await state.window.next());
             more = record.has_value();
             if (!record) break;
-            auto done = co_await replay_record(&change, &state, *record);
-            CO_TRY(done);
+            CO_TRY(co_await replay_record(&change, &state, *record));
         }
         if (!more) {
             CO_TRY(end_replay(state, to));
@@ -517,8 +491,7 @@ runtime::Task<Result<void>> Recovery::replay_record(Change* change, Replay* stat
         // does not verify there is damage, not a torn write. It stays indexed, and reading it
         // tells.
         for (const Header& held : state->doubtful) {
-            auto applied = co_await apply(change, held, {});
-            CO_TRY(applied);
+            CO_TRY(co_await apply(change, held, {}));
             core_->note_damaged({held.blob, held.slot});
         }
         state->doubtful.clear();
@@ -527,9 +500,8 @@ runtime::Task<Result<void>> Recovery::replay_record(Change* change, Replay* stat
     std::string seal;
     if (record.header.kind == Kind::kSeal) seal = base::as_text(record.payload);
     if (!seal.empty() && !without_epoch_.empty()) {
-        auto learned = co_await learn_epochs(seal);
-        CO_TRY(learned);
-        if (!*learned) co_return unread_.note(segment, record.header.offset, record.next);
+        CO_TRY_ASSIGN(auto learned, co_await learn_epochs(seal));
+        if (!learned) co_return unread_.note(segment, record.header.offset, record.next);
     }
     auto applied = co_await apply(change, record.header, std::move(seal));
     co_return applied;
@@ -562,8 +534,8 @@ runtime::Task<Result<bool>> Recovery::learn_epochs(std::string seal) {
         stripe += extent.slices;
         if (!without_epoch_.contains(extent.segment)) continue;
         const SegmentFileRef file = without_epoch_.at(extent.segment);
-        auto read = co_await read_first_trailer(&core_->files, file, extent, length);
-        CO_TRY_ASSIGN(const std::optional<base::Buffer> block, read);
+        CO_TRY_ASSIGN(const std::optional<base::Buffer> block,
+                      co_await read_first_trailer(&core_->files, file, extent, length));
         if (!block) co_return false;
         const auto header = decode_header(block->bytes().last(kHeaderBytes));
         if (!header || header->epoch != extent.epoch) continue;
@@ -579,8 +551,7 @@ runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::
     const SegmentRef segment = core_->table.find(header.segment);
     HAMSTER_ASSERT(segment != nullptr, header.segment);
     segment->last_sequence = std::max(segment->last_sequence, header.sequence);
-    auto held = co_await core_->index->hold(std::span(&id, 1));
-    CO_TRY(held);
+    CO_TRY(co_await core_->index->hold(std::span(&id, 1)));
     CO_TRY_ASSIGN(const std::optional<Row> before, change->lookup(id));
     if (before && before->home.segment == segment->id && before->home.offset == header.offset &&
         !states_.contains(segment->id)) {
@@ -592,8 +563,7 @@ runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::
     row.sealed_ms = header.sealed_ms;
     row.home = {header.segment, header.offset, header.length};
     if (header.kind == Kind::kSeal) {
-        auto checked = co_await check_seal(header, std::move(seal));
-        CO_TRY_ASSIGN(row.large, checked);
+        CO_TRY_ASSIGN(row.large, co_await check_seal(header, std::move(seal)));
         if (!row.large) co_return Result<void>();
     }
     // This may be a seal whose write was reported as failed, and a later move then names the old
@@ -627,9 +597,9 @@ runtime::Task<Result<std::optional<Geometry>>> Recovery::check_seal(Header heade
     if (has_hole(*geometry, holes_)) co_return std::optional<Geometry>();
     const Extent first = geometry->extents.front();
     const SegmentRef segment = core_->table.find(first.segment);
-    auto read =
-        co_await read_first_trailer(&core_->files, segment->file, first, geometry->slice_length(0));
-    CO_TRY_ASSIGN(const std::optional<base::Buffer> block, read);
+    CO_TRY_ASSIGN(const std::optional<base::Buffer> block,
+                  co_await read_first_trailer(&core_->files, segment->file, first,
+                                              geometry->slice_length(0)));
     if (!block) core_->note_damaged({header.blob, header.slot});
     const bool punched =
         block && std::ranges::all_of(block->bytes(), [](std::byte b) { return b == std::byte{0}; });
@@ -663,12 +633,9 @@ runtime::Task<Result<void>> Recovery::settle_all() {
 // A segment without a live record stays whole, to be recycled.
 runtime::Task<Result<void>> Recovery::settle_small(SegmentRef segment) {
     if (segment->live == 0 || segment->end >= size_[segment->id]) co_return Result<void>();
-    auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
-    auto cut = co_await file->truncate(segment->end);
-    CO_TRY(cut);
-    auto synced = co_await file->sync();
-    CO_TRY(synced);
+    CO_TRY_ASSIGN(const OpenFile file, co_await core_->files.open(segment->file));
+    CO_TRY(co_await file->truncate(segment->end));
+    CO_TRY(co_await file->sync());
     core_->table.set_disk(segment.get(), segment->end);
     co_return Result<void>();
 }
@@ -681,8 +648,7 @@ runtime::Task<Result<void>> Recovery::settle_large(SegmentRef segment) {
     CO_TRY_ASSIGN(const std::vector<ShardId> ids, listed);
     std::vector<std::pair<std::uint64_t, std::uint64_t>> used{{0, kSegmentStart}};
     for (const ShardId& id : ids) {
-        auto found = co_await core_->index->fetch(id);
-        CO_TRY_ASSIGN(const std::optional<Row> row, found);
+        CO_TRY_ASSIGN(const std::optional<Row> row, co_await core_->index->fetch(id));
         if (!row || !row->large) continue;
         std::uint64_t stripe = 0;
         for (std::size_t i = 0; i < row->large->extents.size(); ++i) {
@@ -698,22 +664,18 @@ runtime::Task<Result<void>> Recovery::settle_large(SegmentRef segment) {
         co_return fail(Code::kCorrupt, "rows of the shards in a segment are missing");
     }
     std::ranges::sort(used);
-    auto opened = co_await core_->files.open(segment->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
+    CO_TRY_ASSIGN(const OpenFile file, co_await core_->files.open(segment->file));
     std::uint64_t end = 0;
     for (const auto& [offset, span] : used) {
         if (offset > end) {
-            auto punched = co_await file->punch(end, offset - end);
-            CO_TRY(punched);
+            CO_TRY(co_await file->punch(end, offset - end));
         }
         end = std::max(end, offset + span);
     }
     if (end < size_[segment->id]) {
-        auto cut = co_await file->truncate(end);
-        CO_TRY(cut);
+        CO_TRY(co_await file->truncate(end));
     }
-    auto synced = co_await file->sync();
-    CO_TRY(synced);
+    CO_TRY(co_await file->sync());
     segment->end = end;
     core_->table.set_disk(segment.get(), bytes);
     co_return Result<void>();

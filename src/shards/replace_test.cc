@@ -244,9 +244,8 @@ std::unique_ptr<Writer> prepare_replacement(StoreScene* scene) {
 }
 
 runtime::Task<Result<void>> compact_once(Store* store) {
-    auto compacted = co_await store->compact_one();
-    CO_TRY(compacted);
-    if (!*compacted) co_return fail(Code::kNotFound, "nothing to compact");
+    CO_TRY_ASSIGN(auto compacted, co_await store->compact_one());
+    if (!compacted) co_return fail(Code::kNotFound, "nothing to compact");
     co_return Result<void>();
 }
 

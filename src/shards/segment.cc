@@ -80,15 +80,12 @@ runtime::Task<Result<void>> fill_new(runtime::World* world, runtime::File* file,
                                      SegmentName name, std::uint64_t prewrite, std::uint64_t epoch,
                                      std::uint64_t sequence) {
     if (prewrite > 0) {
-        auto allocated = co_await file->allocate(0, prewrite, true);
-        CO_TRY(allocated);
+        CO_TRY(co_await file->allocate(0, prewrite, true));
     }
     const std::uint8_t flags = world->disk.copies_on_write() ? kSparse : 0;
-    auto written = co_await write_header(file, name, epoch, sequence, flags);
-    CO_TRY(written);
+    CO_TRY(co_await write_header(file, name, epoch, sequence, flags));
     const std::string path = segment_path(dir->path(), name.id, name.lane);
-    auto renamed = co_await world->disk.rename(path + std::string(kNewSuffix), path);
-    CO_TRY(renamed);
+    CO_TRY(co_await world->disk.rename(path + std::string(kNewSuffix), path));
     auto synced = co_await dir->sync();
     co_return synced;
 }
@@ -103,8 +100,7 @@ runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* f
     const std::string temporary = path + std::string(kNewSuffix);
     const std::uint64_t epoch = world->random.next();
     const std::uint64_t failures = dir->failures();
-    auto opened = co_await files->create(temporary);
-    CO_TRY_ASSIGN(OpenFile open, opened);
+    CO_TRY_ASSIGN(OpenFile open, co_await files->create(temporary));
     auto filled = co_await fill_new(world, open.get(), dir, name, prewrite, epoch, sequence);
     if (filled && dir->failures() != failures) {
         filled = fail(Code::kIo, "the directory failed to sync; the new name may be lost");
@@ -130,14 +126,12 @@ runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* 
                                                   SegmentRef old, std::uint64_t sequence) {
     HAMSTER_ASSERT(old->lane == Lane::kSmall && old->live == 0 && old->sealed, old->id, old->live);
     const std::uint64_t epoch = world->random.next();
-    auto opened = co_await files->open(old->file);
-    CO_TRY_ASSIGN(OpenFile open, opened);
+    CO_TRY_ASSIGN(OpenFile open, co_await files->open(old->file));
     auto fresh = std::make_shared<Segment>(old->id, old->lane, epoch, old->file);
     fresh->disk = old->disk;
     fresh->last_sequence = sequence;
     const SegmentName name{old->id, old->lane};
-    auto written = co_await write_header(open.get(), name, epoch, sequence);
-    CO_TRY(written);
+    CO_TRY(co_await write_header(open.get(), name, epoch, sequence));
     fresh->writing = std::move(open);
     co_return fresh;
 }

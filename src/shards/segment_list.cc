@@ -58,8 +58,7 @@ class SmallListing {
         if (has_all) std::erase_if(found_, [](const Found& one) { return one.is_sound; });
         for (std::size_t at = 0; at < found_.size(); at += kListedPerTurn) {
             const auto work = [this, at] { return look_up(at); };
-            auto done = co_await list_on_pool(core_, work);
-            CO_TRY(done);
+            CO_TRY(co_await list_on_pool(core_, work));
         }
         if (has_all || live_ == homes || segment_->records == 0) co_return Result<void>();
         co_return co_await search_all_rows();

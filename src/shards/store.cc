@@ -63,8 +63,7 @@ runtime::Task<Result<std::unique_ptr<Store>>> Store::open(runtime::World* contro
     options.segment_bytes = fit(options.segment_bytes);
     options.small_segment_bytes = fit(options.small_segment_bytes);
     auto store = std::make_unique<StoreImpl>(control, std::move(dir), options, metrics, index);
-    auto started = co_await store->start();
-    CO_TRY(started);
+    CO_TRY(co_await store->start());
     co_return std::unique_ptr<Store>(std::move(store));
 }
 
@@ -142,8 +141,7 @@ runtime::Task<Result<base::Buffer>> StoreImpl::read(ShardId id, std::uint32_t st
 }
 
 runtime::Task<Result<void>> StoreImpl::verify_home(ShardId id) {
-    auto read = co_await read_home(&core_, id);
-    CO_TRY(read);
+    CO_TRY(co_await read_home(&core_, id));
     co_return Result<void>();
 }
 
@@ -231,8 +229,7 @@ runtime::Task<Result<std::unique_ptr<Writer>>> StoreImpl::create_here(ShardId id
                                                                       std::uint64_t expected_bytes,
                                                                       Mode mode) {
     CO_TRY(check_space(0));
-    auto found = co_await core_.index->fetch(id);
-    CO_TRY_ASSIGN(const std::optional<Row> row, found);
+    CO_TRY_ASSIGN(const std::optional<Row> row, co_await core_.index->fetch(id));
     if (row && mode == Mode::kNew)
         co_return fail(Code::kAlreadyExists, "this shard is stored already");
     auto write = std::make_shared<LargeWrite>(&core_, &large_, &reclaimer_, id, expected_bytes, 0);
@@ -281,8 +278,7 @@ runtime::Task<Result<void>> StoreImpl::remove_here(std::vector<ShardId> ids) {
     for (std::size_t at = 0; at < ids.size(); at += kRemoveChunk) {
         const std::size_t n = std::min(kRemoveChunk, ids.size() - at);
         const std::span<const ShardId> chunk = std::span(ids).subspan(at, n);
-        auto held = co_await core_.index->hold(chunk);
-        CO_TRY(held);
+        CO_TRY(co_await core_.index->hold(chunk));
         co_await core_.index->await_room();
         CO_TRY(remove_chunk(chunk));
         // Let others have the loop.

@@ -18,10 +18,9 @@ runtime::Task<Result<void>> Window::load() {
     const std::uint64_t want = std::min<std::uint64_t>(kWindowBytes, to_ - start_);
     if (buffer_.capacity() == 0) buffer_ = base::Buffer(kWindowBytes);
     buffer_.resize(want);
-    auto opened = co_await files_->open(segment_->file);
-    CO_TRY_ASSIGN(const OpenFile file, opened);
-    auto got = co_await salvage(file.get(), start_, buffer_.writable(), &bad_);
-    CO_TRY_ASSIGN(const std::size_t size, got);
+    CO_TRY_ASSIGN(const OpenFile file, co_await files_->open(segment_->file));
+    CO_TRY_ASSIGN(const std::size_t size,
+                  co_await salvage(file.get(), start_, buffer_.writable(), &bad_));
     buffer_.resize(size);
     last_ = size < want || start_ + want >= to_;
     co_return Result<void>();
@@ -43,8 +42,7 @@ runtime::Task<Result<std::optional<ScanRecord>>> Window::next() {
         const bool inside = at_ >= start_ && at_ < start_ + buffer_.size();
         if (!inside) {
             if (last_) break;
-            auto loaded = co_await load();
-            CO_TRY(loaded);
+            CO_TRY(co_await load());
             if (at_ >= start_ + buffer_.size()) break;
         }
         const ScanStep step =
@@ -57,8 +55,7 @@ runtime::Task<Result<std::optional<ScanRecord>>> Window::next() {
             at_ = skip->next;
             continue;
         }
-        auto loaded = co_await load();
-        CO_TRY(loaded);
+        CO_TRY(co_await load());
     }
     co_return std::optional<ScanRecord>();
 }

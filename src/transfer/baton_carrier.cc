@@ -84,11 +84,10 @@ Task<Outcome<bool>> advance(const Context* context, const BatonReceiver* receive
         proto::BatonOffer offer;
         *offer.mutable_baton() = as_sent(*context, baton);
         offer.set_insists(!begins_anew && baton.value() == refused);
-        const auto answer = co_await receiver->offer(offer);
-        CO_TRY(answer);
-        if (!begins_anew && answer->is_taken() && baton.value() == made) co_return true;
-        if (begins_anew || answer->is_taken()) {
-            proto::Baton next = successor(*context, *held, answer->count());
+        CO_TRY_ASSIGN(const auto answer, co_await receiver->offer(offer));
+        if (!begins_anew && answer.is_taken() && baton.value() == made) co_return true;
+        if (begins_anew || answer.is_taken()) {
+            proto::Baton next = successor(*context, *held, answer.count());
             made = next.value();
             // If another node was faster, the next round goes on with its baton.
             const auto put = co_await context->metadata->propose(

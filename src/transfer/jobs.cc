@@ -22,8 +22,7 @@ jobs::Step note_copied_receiver(const Context* context) {
     CO_TRY_ASSIGN(const auto senders, meta::batons_of_kind(*view, meta::kBatonReceived));
     if (senders.empty() || !jobs::is_shut(context->outlet)) co_return jobs::Next::done();
     CO_TRY_ASSIGN(auto move, meta::put_baton_of_move(*view, context->world->random.next()));
-    const auto put = co_await context->metadata->propose(std::move(move));
-    CO_TRY(put);
+    CO_TRY(co_await context->metadata->propose(std::move(move)));
     co_return jobs::Next::done();
 }
 

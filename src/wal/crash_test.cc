@@ -86,8 +86,7 @@ Task<Result<void>> perform(Wal* wal, Change change) {
     if (change.kind == Change::Kind::kReset) {
         co_return co_await wal->reset(change.seq);
     }
-    auto number = co_await wal->append(std::move(change.record));
-    CO_TRY(number);
+    CO_TRY(co_await wal->append(std::move(change.record)));
     co_return Result<void>{};
 }
 

@@ -19,9 +19,8 @@ constexpr std::size_t kMostUnreadableBlocks = 256;
 Task<Result<FileHeader>> read_header(runtime::File* file, std::uint64_t epoch) {
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
-    auto read = co_await read_patiently(file, 0, block.writable());
-    CO_TRY(read);
-    auto header = decode_file_header(block.bytes().first(*read));
+    CO_TRY_ASSIGN(auto read, co_await read_patiently(file, 0, block.writable()));
+    auto header = decode_file_header(block.bytes().first(read));
     if (header && header->epoch != epoch) {
         header = fail(Code::kCorrupt, fmt::format("holds file {}", header->epoch));
     }
@@ -52,9 +51,8 @@ Task<Result<void>> feed_scan(runtime::File* file, FileScan* scan) {
         const FileScan::Range range = scan->want();
         if (range.length > buffer.capacity()) buffer = base::Buffer(range.length);
         buffer.resize(range.length);
-        auto read = co_await read_window(file, range.offset, buffer.writable(), scan);
-        CO_TRY(read);
-        CO_TRY(scan->feed(buffer.bytes().first(*read)));
+        CO_TRY_ASSIGN(auto read, co_await read_window(file, range.offset, buffer.writable(), scan));
+        CO_TRY(scan->feed(buffer.bytes().first(read)));
     }
     co_return Result<void>{};
 }
@@ -84,8 +82,7 @@ Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::u
         co_return WalkedFile{};
     }
     FileScan scan(path, *header, size, replay);
-    auto fed = co_await feed_scan(file.get(), &scan);
-    CO_TRY(fed);
+    CO_TRY(co_await feed_scan(file.get(), &scan));
     scan.judge_end(header->bytes != 0 ? header->bytes : file_bytes);
     if (!scan.has_trailer()) {
         const bool is_cut = co_await ends_in_zeros(file.get(), header->bytes, scan.end());
@@ -113,19 +110,18 @@ Task<Result<std::vector<WalkedFile>>> walk_files(runtime::Disk* disk, std::strin
     std::vector<WalkedFile> files;
     for (const std::uint64_t epoch : epochs) {
         const std::string path = dir + "/" + file_name(epoch);
-        auto walked = co_await walk_file(disk, path, epoch, file_bytes, replay);
-        CO_TRY(walked);
-        if (!walked->file) continue;
+        CO_TRY_ASSIGN(auto walked, co_await walk_file(disk, path, epoch, file_bytes, replay));
+        if (!walked.file) continue;
         // A file is recycled only once a later one holds a group, so only file 1 may start empty.
-        if (epoch == epochs.front() && epoch > 1 && !walked->file->has_groups) {
+        if (epoch == epochs.front() && epoch > 1 && !walked.file->has_groups) {
             CO_TRY(replay->note_damage(
-                fmt::format("{}: damaged at offset {}: no group", path, walked->end)));
+                fmt::format("{}: damaged at offset {}: no group", path, walked.end)));
         }
-        const bool goes_on = walked->has_trailer || epoch != epochs.back();
+        const bool goes_on = walked.has_trailer || epoch != epochs.back();
         if (goes_on && !std::ranges::binary_search(epochs, epoch + 1)) {
             CO_TRY(replay->note_damage(fmt::format("{}/{} is missing", dir, file_name(epoch + 1))));
         }
-        files.push_back(std::move(*walked));
+        files.push_back(std::move(walked));
     }
     co_return files;
 }

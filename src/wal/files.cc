@@ -61,13 +61,10 @@ Files::Files(runtime::World* world, std::string dir, std::uint64_t file_bytes,
 std::string Files::path(std::string_view name) const { return fmt::format("{}/{}", dir_, name); }
 
 runtime::Task<Result<Recovered>> Files::open() {
-    auto made = co_await make_dirs();
-    CO_TRY(made);
-    auto inventory = co_await take_inventory();
-    CO_TRY_ASSIGN(auto epochs, inventory);
+    CO_TRY(co_await make_dirs());
+    CO_TRY_ASSIGN(auto epochs, co_await take_inventory());
     if (epochs.empty()) {
-        auto first = co_await make(1);
-        CO_TRY_ASSIGN(auto file, first);
+        CO_TRY_ASSIGN(auto file, co_await make(1));
         Recovered fresh;
         fresh.files.push_back(std::move(file));
         fresh.offset = base::kBlock;
@@ -77,22 +74,19 @@ runtime::Task<Result<Recovered>> Files::open() {
 }
 
 runtime::Task<Result<void>> Files::make_dirs() {
-    auto made = co_await world_->disk.make_dir(dir_);
-    CO_TRY(made);
+    CO_TRY(co_await world_->disk.make_dir(dir_));
     // Every parent may be new, and each must survive a crash.
     std::string parent = dir_;
     while (!parent.empty()) {
         const std::size_t slash = parent.rfind('/');
         parent.resize(slash == std::string::npos ? 0 : slash);
-        auto synced = co_await world_->disk.sync_dir(parent);
-        CO_TRY(synced);
+        CO_TRY(co_await world_->disk.sync_dir(parent));
     }
     co_return Result<void>{};
 }
 
 runtime::Task<Result<std::vector<std::uint64_t>>> Files::take_inventory() {
-    auto listed = co_await world_->disk.list(dir_);
-    CO_TRY_ASSIGN(const auto names, listed);
+    CO_TRY_ASSIGN(const auto names, co_await world_->disk.list(dir_));
     std::vector<std::uint64_t> epochs;
     std::vector<std::string> leftovers;
     for (const std::string& name : names) {
@@ -105,17 +99,15 @@ runtime::Task<Result<std::vector<std::uint64_t>>> Files::take_inventory() {
         }
     }
     for (const std::string& name : leftovers) {
-        auto removed = co_await remove(name);
-        CO_TRY(removed);
+        CO_TRY(co_await remove(name));
     }
     co_return epochs;
 }
 
 runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epochs) {
     Recovered out;
-    auto walked =
-        co_await walk_files(&world_->disk, dir_, std::move(epochs), file_bytes_, &out.replay);
-    CO_TRY(walked);
+    CO_TRY_ASSIGN(auto walked, co_await walk_files(&world_->disk, dir_, std::move(epochs),
+                                                   file_bytes_, &out.replay));
     CO_TRY(out.replay.check_end());
     if (!out.replay.torn().empty()) {
         LOG_WARN("wal",
@@ -123,7 +115,7 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
                  "This is normal after a power cut or a full disk",
                  out.replay.torn(), out.replay.index().next() - 1);
     }
-    for (const WalkedFile& one : *walked) {
+    for (const WalkedFile& one : walked) {
         if (one.file->has_groups || out.files.empty()) {
             out.current = out.files.size();
             out.offset = one.end;
@@ -138,7 +130,7 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
     if (out.current + 1 < out.files.size()) {  // one is prepared, and a trailer will name it
         auto done = co_await world_->disk.sync_dir(dir_);
         if (done && !out.files.back()->flaw.empty()) {
-            const WalkedFile& before = (*walked)[walked->size() - 2];
+            const WalkedFile& before = walked[walked.size() - 2];
             if (before.has_trailer)
                 done = co_await set_trailer(before.file.get(), before.end, false);
             if (done) done = co_await retire(out.files.back()->epoch);
@@ -148,15 +140,13 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
     }
     // What a killed process wrote last may have been read from a cache: it counts from here on,
     // so it must be durable before anything is built on it.
-    auto synced = co_await out.files[out.current]->file->sync();
-    CO_TRY(synced);
+    CO_TRY(co_await out.files[out.current]->file->sync());
     co_return out;
 }
 
 runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch) {
     std::string name;
-    auto reused = co_await reuse(&name);
-    CO_TRY_ASSIGN(auto file, reused);
+    CO_TRY_ASSIGN(auto file, co_await reuse(&name));
     if (!file) {
         name = stem_of(epoch) + ".new";
         auto blank = co_await blank_file(name);
@@ -172,16 +162,12 @@ runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch)
     block.resize(base::kBlock);
     std::ranges::fill(block.writable(), std::byte{0xFF});  // so that zeros there are damage
     std::vector<base::Bytes> end_mark{block.bytes()};
-    auto marked = co_await file->write_durable(file_bytes_ - base::kBlock, std::move(end_mark));
-    CO_TRY(marked);
+    CO_TRY(co_await file->write_durable(file_bytes_ - base::kBlock, std::move(end_mark)));
     encode_file_header(header, block.writable());
     std::vector<base::Bytes> pieces{block.bytes()};
-    auto written = co_await file->write_durable(0, std::move(pieces));
-    CO_TRY(written);
-    auto renamed = co_await world_->disk.rename(path(name), path(file_name(epoch)));
-    CO_TRY(renamed);
-    auto synced = co_await world_->disk.sync_dir(dir_);
-    CO_TRY(synced);
+    CO_TRY(co_await file->write_durable(0, std::move(pieces)));
+    CO_TRY(co_await world_->disk.rename(path(name), path(file_name(epoch))));
+    CO_TRY(co_await world_->disk.sync_dir(dir_));
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     co_return std::make_shared<LogFile>(
         LogFile{epoch, header.seed(), size, false, std::move(file)});
@@ -191,26 +177,22 @@ runtime::Task<Result<std::unique_ptr<runtime::File>>> Files::reuse(std::string* 
     while (!free_.empty()) {
         *name = free_.back();
         free_.pop_back();
-        auto opened = co_await world_->disk.open(path(*name), runtime::Disk::Mode::kReadWrite);
-        CO_TRY_ASSIGN(auto file, opened);
+        CO_TRY_ASSIGN(auto file,
+                      co_await world_->disk.open(path(*name), runtime::Disk::Mode::kReadWrite));
         CO_TRY_ASSIGN(const std::uint64_t size, file->size());
         if (size == file_bytes_) {
             co_return std::move(file);
         }
         file.reset();  // made under another configuration
-        auto removed = co_await remove(*name);
-        CO_TRY(removed);
+        CO_TRY(co_await remove(*name));
     }
     co_return nullptr;
 }
 
 runtime::Task<Result<std::unique_ptr<runtime::File>>> Files::blank_file(std::string name) {
-    auto opened = co_await world_->disk.open(path(name), runtime::Disk::Mode::kCreate);
-    CO_TRY_ASSIGN(auto file, opened);
-    auto allocated = co_await file->allocate(0, file_bytes_, true);
-    CO_TRY(allocated);
-    auto synced = co_await file->sync();
-    CO_TRY(synced);
+    CO_TRY_ASSIGN(auto file, co_await world_->disk.open(path(name), runtime::Disk::Mode::kCreate));
+    CO_TRY(co_await file->allocate(0, file_bytes_, true));
+    CO_TRY(co_await file->sync());
     co_return std::move(file);
 }
 
@@ -221,17 +203,14 @@ runtime::Task<Result<void>> Files::recycle(std::uint64_t epoch) {
         co_return co_await remove(name);
     }
     const std::string spare = stem_of(epoch) + std::string(kFreeSuffix);
-    auto renamed = co_await world_->disk.rename(path(name), path(spare));
-    CO_TRY(renamed);
-    auto synced = co_await world_->disk.sync_dir(dir_);
-    CO_TRY(synced);
+    CO_TRY(co_await world_->disk.rename(path(name), path(spare)));
+    CO_TRY(co_await world_->disk.sync_dir(dir_));
     free_.push_back(spare);
     co_return Result<void>{};
 }
 
 runtime::Task<Result<void>> Files::retire(std::uint64_t epoch) {
-    auto renamed = co_await world_->disk.rename(path(file_name(epoch)), path(kFlawedFile));
-    CO_TRY(renamed);
+    CO_TRY(co_await world_->disk.rename(path(file_name(epoch)), path(kFlawedFile)));
     co_return co_await world_->disk.sync_dir(dir_);
 }
 

@@ -25,15 +25,14 @@ runtime::Task<Result<std::size_t>> read_patiently(runtime::File* file, std::uint
 
 runtime::Task<Result<std::string>> read_file_patiently(runtime::Disk* disk, std::string path,
                                                        std::size_t limit) {
-    auto opened = co_await disk->open(std::move(path), runtime::Disk::Mode::kRead);
-    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file,
+                  co_await disk->open(std::move(path), runtime::Disk::Mode::kRead));
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     if (size > limit) co_return fail(Code::kCorrupt, "larger than expected");
     std::string content(size, '\0');
     const base::MutableBytes space(reinterpret_cast<std::byte*>(content.data()), content.size());
-    auto read = co_await read_patiently(file.get(), 0, space);
-    CO_TRY(read);
-    content.resize(*read);
+    CO_TRY_ASSIGN(auto read, co_await read_patiently(file.get(), 0, space));
+    content.resize(read);
     co_return content;
 }
 

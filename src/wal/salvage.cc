@@ -45,8 +45,8 @@ runtime::Task<Result<bool>> salvage(runtime::Disk* disk, std::string dir, std::u
     }
     std::vector<Index> stretches;
     Replay replay(&stretches);
-    auto files = co_await walk_files(disk, dir, std::move(epochs), file_bytes, &replay);
-    CO_TRY(files);
+    CO_TRY_ASSIGN(auto files,
+                  co_await walk_files(disk, dir, std::move(epochs), file_bytes, &replay));
     if (replay.empty()) co_return false;
     stretches.push_back(std::move(replay.index()));
     const auto stretch = std::find_if(stretches.rbegin(), stretches.rend(),
@@ -56,9 +56,9 @@ runtime::Task<Result<bool>> salvage(runtime::Disk* disk, std::string dir, std::u
     for (std::size_t i = 0; i < groups.size(); ++i) {
         const std::uint64_t to = i + 1 < groups.size() ? groups[i + 1].first_seq : stretch->next();
         if (to <= after) continue;
-        const auto in = std::ranges::find(*files, groups[i].epoch,
+        const auto in = std::ranges::find(files, groups[i].epoch,
                                           [](const WalkedFile& one) { return one.file->epoch; });
-        HAMSTER_ASSERT(in != files->end(), groups[i].epoch);
+        HAMSTER_ASSERT(in != files.end(), groups[i].epoch);
         auto visited = co_await visit_group(in->file.get(), groups[i], after, to, &visit);
         if (!visited || !*visited) co_return visited;
     }

@@ -381,9 +381,8 @@ TEST_F(HurtWalTest, OnlyWhatMayHaveHeldARecordIsDamage) {
 }
 
 runtime::Task<Result<void>> extend_second_file(runtime::Disk* disk, std::uint64_t size) {
-    auto file = co_await disk->open(kFile2, runtime::Disk::Mode::kReadWrite);
-    CO_TRY(file);
-    co_return co_await (*file)->truncate(size);
+    CO_TRY_ASSIGN(auto file, co_await disk->open(kFile2, runtime::Disk::Mode::kReadWrite));
+    co_return co_await file->truncate(size);
 }
 
 TEST_F(HurtWalTest, ZerosInPlaceOfTheEndAreACut) {

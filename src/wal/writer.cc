@@ -33,8 +33,7 @@ Writer::Writer(runtime::World* world, std::string dir, Options options, base::Me
                                       "Records written; divided by the groups: their size")) {}
 
 runtime::Task<Result<void>> Writer::start() {
-    auto opened = co_await files_.open();
-    CO_TRY_ASSIGN(Recovered found, opened);
+    CO_TRY_ASSIGN(Recovered found, co_await files_.open());
     HAMSTER_ASSERT(found.current < found.files.size(), found.current);
     for (std::size_t i = 0; i < found.files.size(); ++i) {
         (i <= found.current ? log_ : ready_).push_back(std::move(found.files[i]));
@@ -71,8 +70,7 @@ runtime::Task<Result<void>> Writer::append_at(std::uint64_t seq, std::string rec
     Pending item;
     item.wanted_seq = seq;
     item.payload = std::move(record);
-    auto outcome = co_await submit(&item);
-    CO_TRY(outcome);
+    CO_TRY(co_await submit(&item));
     co_return Result<void>{};
 }
 
@@ -103,8 +101,7 @@ runtime::Task<Result<void>> Writer::drop_from(std::uint64_t seq) {
     Pending item;
     item.kind = RecordKind::kDropFrom;
     item.wanted_seq = seq;
-    auto outcome = co_await submit(&item);
-    CO_TRY(outcome);
+    CO_TRY(co_await submit(&item));
     co_return Result<void>{};
 }
 
@@ -112,8 +109,7 @@ runtime::Task<Result<void>> Writer::reset(std::uint64_t seq) {
     Pending item;
     item.kind = RecordKind::kReset;
     item.wanted_seq = seq;
-    auto outcome = co_await submit(&item);
-    CO_TRY(outcome);
+    CO_TRY(co_await submit(&item));
     co_return co_await drop_before(seq);  // the files before the marker hold nothing any more
 }
 
@@ -385,13 +381,11 @@ runtime::Task<Result<void>> Writer::advance() {
         co_return std::unexpected(*poisoned_);
     }
     if (ready_.empty()) {
-        auto made = co_await files_.make(log_.back()->epoch + 1);
-        CO_TRY_ASSIGN(auto file, made);
+        CO_TRY_ASSIGN(auto file, co_await files_.make(log_.back()->epoch + 1));
         ready_.push_back(std::move(file));
     }
     HAMSTER_ASSERT(ready_.front()->epoch == log_.back()->epoch + 1);
-    auto left = co_await set_trailer(log_.back().get(), offset_, true);
-    CO_TRY(left);
+    CO_TRY(co_await set_trailer(log_.back().get(), offset_, true));
     log_.push_back(std::move(ready_.front()));
     ready_.pop_front();
     offset_ = base::kBlock;
@@ -440,8 +434,7 @@ runtime::Task<Result<std::unique_ptr<Wal>>> Wal::open(runtime::World* world, std
         co_return fail(Code::kInvalid, "log files are whole blocks, at least four");
     }
     auto log = std::make_unique<Writer>(world, std::move(dir), options, metrics);
-    auto started = co_await log->start();
-    CO_TRY(started);
+    CO_TRY(co_await log->start());
     co_return std::unique_ptr<Wal>(std::move(log));
 }
 

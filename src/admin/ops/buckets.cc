@@ -183,8 +183,8 @@ Result<proto::Command> plan_deletion(const Call& node, const meta::View& view,
 
 // These commands are refused without an error text when they lose a race with another request.
 runtime::Task<Result<void>> commit_or_explain(Call* node, proto::Command command) {
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     if (!answer.detail().empty()) co_return fail(Code::kConflict, answer.detail());
     if (answer.status() == proto::Answer::TOO_MANY_BUCKETS)
@@ -202,12 +202,11 @@ runtime::Task<Result<BucketPage>> list_buckets(Call* node, BucketPageRequest req
 }
 
 runtime::Task<Result<BucketPage>> create_bucket(Call* node, NewBucketRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
     std::array<std::byte, 16> random{};
     node->control->random.fill(random);
     const base::BucketId id{base::uuid_v7(node->metadata->stamp_now(), random)};
-    CO_TRY_ASSIGN(buckets::Creation creation, buckets::plan_creation(*node, *viewed, request, id));
+    CO_TRY_ASSIGN(buckets::Creation creation, buckets::plan_creation(*node, viewed, request, id));
     node->waive_record();  // each command has its own
     if (request.dry_run) co_return buckets::empty_page(node->facts);
     auto made = co_await buckets::commit_or_explain(node, std::move(creation.command));
@@ -224,11 +223,9 @@ runtime::Task<Result<BucketPage>> create_bucket(Call* node, NewBucketRequest req
 }
 
 runtime::Task<Result<Nothing>> delete_bucket(Call* node, BucketToDelete request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(proto::Command command, buckets::plan_deletion(*node, *viewed, request.bucket));
-    auto deleted = co_await buckets::commit_or_explain(node, std::move(command));
-    CO_TRY(deleted);
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(proto::Command command, buckets::plan_deletion(*node, viewed, request.bucket));
+    CO_TRY(co_await buckets::commit_or_explain(node, std::move(command)));
     co_return Nothing{};
 }
 

@@ -98,8 +98,7 @@ Task<Result<void>> clear_key_id(UsersCall* node, std::string id) {
         TRY_ASSIGN(Ids found, meta::temporary_keys_from(view, id, from_ms));
         return found;
     };
-    auto found = co_await plan_to_read<Ids>(node, std::move(find));
-    CO_TRY_ASSIGN(Ids left, found);
+    CO_TRY_ASSIGN(Ids left, co_await plan_to_read<Ids>(node, std::move(find)));
     // Without the details: a policy among them has not been accepted yet.
     proto::Caller caller = node->caller();
     caller.clear_details();
@@ -128,10 +127,9 @@ Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::s
     user.set_name(std::move(name));
     const iam::Newcomer newcomer{meta::entity_of(user)};
     auto find = [&viewed, &newcomer] { return iam::old_grants(*viewed, newcomer); };
-    const auto grants =
-        co_await runtime::run_blocking(&node->control->pool, find, runtime::WorkKind::kComputes);
-    CO_TRY(grants);
-    if (grants->empty()) co_return std::nullopt;
+    CO_TRY_ASSIGN(const auto grants, co_await runtime::run_blocking(&node->control->pool, find,
+                                                                    runtime::WorkKind::kComputes));
+    if (grants.empty()) co_return std::nullopt;
     // For others, iam::change() does it once their rights are checked.
     if (iam::is_root_or_socket(caller)) {
         const auto ended =
@@ -139,7 +137,7 @@ Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::s
         if (!ended) co_return std::unexpected(ended.error().as_error());
     }
     std::vector<std::string> holders;
-    for (const iam::OldGrant& grant : *grants) holders.push_back(grant.holder);
+    for (const iam::OldGrant& grant : grants) holders.push_back(grant.holder);
     co_return fmt::format(
         "an earlier user of this name had access to: {}. The new user does not get it. To give "
         "it, name the user in those policies again",
@@ -149,15 +147,12 @@ Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::s
 Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request) {
     KeyPair pair{request.access_key_id, std::move(request.secret_access_key)};
     CO_TRY(check_chosen_pair(*node, pair));
-    auto cleared = co_await clear_key_id(node, pair.access_key_id);
-    CO_TRY(cleared);
-    const auto warning = co_await clear_user_name(node, request.name, request.caller);
-    CO_TRY(warning);
+    CO_TRY(co_await clear_key_id(node, pair.access_key_id));
+    CO_TRY_ASSIGN(const auto warning, co_await clear_user_name(node, request.name, request.caller));
     const Giver giver{request.caller, &node->control->pool, node->changes()};
-    auto made = co_await node->identities->create_user(request.name, giver, std::move(pair));
-    CO_TRY(made);
+    CO_TRY(co_await node->identities->create_user(request.name, giver, std::move(pair)));
     co_await outwait_old_links(node, request.access_key_id);
-    co_return ChosenKey{request.name, request.access_key_id, *warning};
+    co_return ChosenKey{request.name, request.access_key_id, warning};
 }
 
 Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request) {
@@ -165,12 +160,10 @@ Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair reques
     CO_TRY(check_chosen_pair(*node, pair));
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
     limits.name = request.key_name.value_or("");
-    auto cleared = co_await clear_key_id(node, pair.access_key_id);
-    CO_TRY(cleared);
+    CO_TRY(co_await clear_key_id(node, pair.access_key_id));
     const Giver giver{request.caller, &node->control->pool, node->changes()};
-    auto made = co_await node->identities->create_key(request.name, std::move(limits), giver,
-                                                      std::move(pair));
-    CO_TRY(made);
+    CO_TRY(co_await node->identities->create_key(request.name, std::move(limits), giver,
+                                                 std::move(pair)));
     co_await outwait_old_links(node, request.access_key_id);
     co_return ChosenKey{request.name, request.access_key_id};
 }

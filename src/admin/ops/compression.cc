@@ -23,16 +23,15 @@ Result<proto::Bucket> bucket_to_compress(const meta::View& view, const std::stri
 // Without a mode, the bucket follows the cluster.
 Task<Result<void>> compress_bucket(Call* node, std::string name,
                                    std::optional<proto::Compression::Mode> mode) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const proto::Bucket bucket, bucket_to_compress(*viewed, name));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const proto::Bucket bucket, bucket_to_compress(viewed, name));
     proto::Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
     put.set_bucket_id(bucket.bucket_id());
     put.set_kind(proto::BucketSetting::kCompression);
     if (mode) put.mutable_setting()->mutable_compression()->set_mode(*mode);
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     if (answer.status() == proto::Answer::NO_SUCH_BUCKET) {
         co_return fail(Code::kNotFound, "the bucket has just been deleted");
     }
@@ -43,8 +42,7 @@ Task<Result<void>> compress_bucket(Call* node, std::string name,
 }  // namespace
 
 Task<Result<CompressionState>> get_compression(KeysCall* node, CompressionQuery request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     CO_TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
     CompressionState state{.bucket = request.bucket};
     state.cluster_mode = meta::name_of_compression(settings.compression());
@@ -66,15 +64,13 @@ Task<Result<CompressionState>> get_compression(KeysCall* node, CompressionQuery 
 Task<Result<CompressionState>> set_compression(KeysCall* node, CompressionRequest request) {
     const auto mode = meta::parse_compression(request.mode);
     if (request.bucket) {
-        auto set = co_await compress_bucket(node, *request.bucket, mode);
-        CO_TRY(set);
+        CO_TRY(co_await compress_bucket(node, *request.bucket, mode));
     } else {
         SettingsChange change = [mode](const meta::View&, proto::ClusterSettings* settings) {
             settings->set_compression(mode.value_or(proto::Compression::OFF));
             return Result<void>{};
         };
-        auto set = co_await change_cluster_settings(node, std::move(change));
-        CO_TRY(set);
+        CO_TRY(co_await change_cluster_settings(node, std::move(change)));
     }
     CompressionQuery query{std::move(request.bucket)};
     auto state = co_await get_compression(node, std::move(query));

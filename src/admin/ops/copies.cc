@@ -29,8 +29,7 @@ Task<Result<void>> commit_move(ClusterCall* node) {
     CO_TRY_ASSIGN(auto move, meta::put_baton_of_move(*view, node->control->random.next()));
     // Not through changes(): this command names no caller in the feed, so the operation must get a
     // record of its own.
-    const auto put = co_await node->metadata->propose(std::move(move));
-    CO_TRY(put);
+    CO_TRY(co_await node->metadata->propose(std::move(move)));
     co_return Result<void>{};
 }
 
@@ -101,8 +100,7 @@ Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing /*request*/)
     ConfirmedMove answer{.was_copy = before != rpc::Provenance::kOriginal};
     // Notify the others first: isolated ones would not accept this node's requests afterwards.
     if (answer.was_copy) answer.not_told = co_await tell_members_of_move(node->cluster);
-    const auto confirmed = co_await guard->confirm_move();
-    CO_TRY(confirmed);
+    CO_TRY(co_await guard->confirm_move());
     co_return answer;
 }
 

@@ -14,10 +14,8 @@ namespace {
 
 Task<Result<Nothing>> set_rule(KeysCall* node, bool is_on, bool covers_existing) {
     if (is_on) {  // the objects need a key
-        auto viewed = co_await node->metadata->view();
-        CO_TRY_ASSIGN(meta::View view, viewed);
-        auto prepared = co_await node->key_ring->prepare(std::move(view));
-        CO_TRY(prepared);
+        CO_TRY_ASSIGN(meta::View view, co_await node->metadata->view());
+        CO_TRY(co_await node->key_ring->prepare(std::move(view)));
     }
     proto::Command command;
     auto& rule = *command.mutable_set_encryption()->mutable_encryption();
@@ -33,21 +31,17 @@ Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest reques
     const std::string& what = request.action;
     const bool begins = what == "existing";
     if (what == "on" || what == "off" || begins) {
-        auto set = co_await set_rule(node, what != "off", begins);
-        CO_TRY(set);
+        CO_TRY(co_await set_rule(node, what != "off", begins));
         if (!begins) co_return Encryption{.on = what == "on"};
     }
     cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
     if (what == "stop") {
-        auto stopped = co_await layout.stop_encrypting(node->changes());
-        CO_TRY(stopped);
+        CO_TRY(co_await layout.stop_encrypting(node->changes()));
     }
     auto task = begins ? layout.encrypt_existing(node->changes()) : layout.look_at_encryption();
-    auto looked = co_await std::move(task);
-    CO_TRY_ASSIGN(const cluster::Reencoding now, looked);
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const auto rule, viewed->encryption());
+    CO_TRY_ASSIGN(const cluster::Reencoding now, co_await std::move(task));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const auto rule, viewed.encryption());
     co_return Encryption{.on = rule && rule->is_on(),
                          .running = now.is_running,
                          .left = WorkLeft{now.bytes_at_start, now.left.blobs, now.left.bytes}};

@@ -132,12 +132,10 @@ DrainQuestion drain_question(const cluster::DrainPlan& plan, const MemberRows& n
 }
 
 Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
-    auto found = co_await find_member(node, request.node);
-    CO_TRY_ASSIGN(const base::NodeId id, found);
+    CO_TRY_ASSIGN(const base::NodeId id, co_await find_member(node, request.node));
     Drain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
-    auto drained =
-        co_await node->cluster->keeper().layout().drain(id, request.agreed, node->changes());
-    CO_TRY_ASSIGN(const cluster::DrainPlan plan, drained);
+    CO_TRY_ASSIGN(const cluster::DrainPlan plan, co_await node->cluster->keeper().layout().drain(
+                                                     id, request.agreed, node->changes()));
     answer.nodes_left = plan.nodes;
     answer.draining = !plan.must_ask() || request.agreed;
     answer.warning = plan.notice;
@@ -151,24 +149,20 @@ Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
 }
 
 Task<Result<Undrain>> undrain_node(ClusterCall* node, NodeRequest request) {
-    auto found = co_await find_member(node, request.node);
-    CO_TRY_ASSIGN(const base::NodeId id, found);
+    CO_TRY_ASSIGN(const base::NodeId id, co_await find_member(node, request.node));
     Undrain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
-    auto done = co_await node->cluster->keeper().layout().undrain(id, node->changes());
-    CO_TRY(done);
+    CO_TRY(co_await node->cluster->keeper().layout().undrain(id, node->changes()));
     co_return answer;
 }
 
 Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request) {
     cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
     if (request.action == "stop") {
-        auto stopped = co_await layout.stop_optimizing(node->changes());
-        CO_TRY(stopped);
+        CO_TRY(co_await layout.stop_optimizing(node->changes()));
         co_return Optimizing{.running = false};
     }
     auto asked = request.action == "start" ? layout.optimize(node->changes()) : layout.look();
-    auto looked = co_await std::move(asked);
-    CO_TRY_ASSIGN(const cluster::Reencoding now, looked);
+    CO_TRY_ASSIGN(const cluster::Reencoding now, co_await std::move(asked));
     co_return Optimizing{.running = now.is_running,
                          .profile = placement::to_string(now.profile),
                          .left = WorkLeft{now.bytes_at_start, now.left.blobs, now.left.bytes}};
@@ -180,11 +174,10 @@ Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request) 
     if (request.caller != nullptr && wanted && wanted->m == 0) {
         co_return std::unexpected(needs_socket("a profile without parity"));
     }
-    auto set =
-        co_await node->cluster->keeper().layout().set_profile(request.profile, node->changes());
-    CO_TRY(set);
+    CO_TRY_ASSIGN(auto set, co_await node->cluster->keeper().layout().set_profile(request.profile,
+                                                                                  node->changes()));
     const MemberRows& members = node->cluster->roster().nodes();
-    co_return NewProfile{.info = described(members, *set, usable_on(members, *set)),
+    co_return NewProfile{.info = described(members, set, usable_on(members, set)),
                          .chosen = request.profile != "auto"};
 }
 

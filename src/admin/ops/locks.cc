@@ -177,9 +177,8 @@ Task<Result<BucketHold>> get_bucket_hold(Call* node, BucketRequest request) {
 }
 
 Task<Result<Nothing>> release_bucket(Call* node, ReleaseRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const base::BucketId id, locked_bucket(*viewed, request.bucket));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const base::BucketId id, locked_bucket(viewed, request.bucket));
     proto::Command command;
     command.mutable_release_bucket()->set_bucket_id(std::string(id.view()));
     command.mutable_release_bucket()->set_recoveries(request.rollbacks);
@@ -202,16 +201,15 @@ Task<Result<DatesReset>> reset_dates(Call* node, TimeRequest request) {
     CO_TRY_ASSIGN(const meta::View::Times before, node->metadata->here().times());
     proto::Command command;
     command.mutable_reset_dates()->set_confirmed_ms(*confirmed_ms);
-    auto committed = co_await commit(node, std::move(command));
-    CO_TRY(committed);
-    auto listed = co_await read_on_pool<std::vector<std::string>>(node, buckets_with_lock);
-    CO_TRY(listed);
+    CO_TRY(co_await commit(node, std::move(command)));
+    CO_TRY_ASSIGN(auto listed,
+                  co_await read_on_pool<std::vector<std::string>>(node, buckets_with_lock));
     CO_TRY_ASSIGN(const meta::View::Times after, node->metadata->here().times());
     const std::uint64_t date_ms = after.dates.date_of(after.stamp_ms);
     co_return DatesReset{
         .seconds_back = meta::earlier_by(after.dates.offset_ms(), before.dates.offset_ms()) / 1000,
         .seconds_ahead = meta::earlier_by(date_ms, node->metadata->clocks_now()) / 1000,
-        .lock_buckets = std::move(*listed)};
+        .lock_buckets = std::move(listed)};
 }
 
 }  // namespace hamster::admin

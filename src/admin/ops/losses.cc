@@ -81,9 +81,9 @@ Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest request) {
 
 Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request) {
     CO_TRY_ASSIGN(reconcile::VersionPlace place, place_of(request));
-    auto accepted = co_await node->reconciler->losses().accept(std::move(place), node->changes());
-    CO_TRY(accepted);
-    co_return AcceptedLoss{base::iso8601(node->metadata->here().shown_date(*accepted))};
+    CO_TRY_ASSIGN(auto accepted,
+                  co_await node->reconciler->losses().accept(std::move(place), node->changes()));
+    co_return AcceptedLoss{base::iso8601(node->metadata->here().shown_date(accepted))};
 }
 
 Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request) {
@@ -92,22 +92,21 @@ Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest reques
     const meta::View view = node->metadata->here();
     CO_TRY_ASSIGN(const bool encrypts_all, node->key_ring->encrypts_all(view));
     if (encrypts_all) {
-        auto prepared = co_await node->key_ring->prepare(view);
-        CO_TRY(prepared);
+        CO_TRY(co_await node->key_ring->prepare(view));
     }
     node->waive_record();  // each part that is put back gets one
     proto::Caller caller = node->caller();
-    const auto step = co_await node->reconciler->losses().begin_put_back(
-        std::move(place), request.size, std::move(key), std::move(caller));
-    CO_TRY(step);
-    co_return shown_step(*step);
+    CO_TRY_ASSIGN(const auto step,
+                  co_await node->reconciler->losses().begin_put_back(
+                      std::move(place), request.size, std::move(key), std::move(caller)));
+    co_return shown_step(step);
 }
 
 Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request) {
-    const auto step = co_await node->reconciler->losses().go_on(request.session, request.offset,
-                                                                std::move(request.payload));
-    CO_TRY(step);
-    co_return shown_step(*step);
+    CO_TRY_ASSIGN(const auto step,
+                  co_await node->reconciler->losses().go_on(request.session, request.offset,
+                                                            std::move(request.payload)));
+    co_return shown_step(step);
 }
 
 }  // namespace hamster::admin

@@ -76,8 +76,7 @@ Result<MasterKeyList> master_keys_in(const meta::View& view, const keys::KeyRing
 // Nodes that are down are not checked: they report the keys that they lack when they return.
 Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* ring) {
     if (ring->wrapper() == nullptr) co_return Result<void>{};
-    auto asked = co_await cluster->keeper().status();
-    CO_TRY_ASSIGN(const proto::ClusterStatus status, asked);
+    CO_TRY_ASSIGN(const proto::ClusterStatus status, co_await cluster->keeper().status());
     for (const auto& member : status.members()) {
         if (!member.is_reachable()) continue;
         if (member.health().key_wrapper() != ring->wrapper()->name()) {
@@ -144,19 +143,15 @@ Task<Result<MasterKeyList>> list_master_keys(KeysCall* node, Nothing /*request*/
 
 Task<Result<Nothing>> create_master_key(KeysCall* node, MasterKeyRequest request) {
     CO_TRY(check_master_key_name(request.name));
-    const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
-    CO_TRY(judged);
-    const auto made = co_await node->key_ring->create(std::move(request.name), node->changes());
-    CO_TRY(made);
+    CO_TRY(co_await judge_nodes(node->cluster, node->key_ring));
+    CO_TRY(co_await node->key_ring->create(std::move(request.name), node->changes()));
     co_return Nothing{};
 }
 
 Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request) {
-    const auto judged = co_await judge_nodes(node->cluster, node->key_ring);
-    CO_TRY(judged);
+    CO_TRY(co_await judge_nodes(node->cluster, node->key_ring));
     if (!request.lost) {
-        const auto opens = co_await judge_old_versions(node, request.name);
-        CO_TRY(opens);
+        CO_TRY(co_await judge_old_versions(node, request.name));
     }
     auto rotated = co_await node->key_ring->rotate(request.name, request.lost, node->changes());
     if (rotated && request.name.empty())

@@ -38,8 +38,7 @@ Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::st
 }  // namespace
 
 Task<Result<base::NodeId>> find_member(ClusterCall* node, std::string name) {
-    const auto confirmed = co_await node->metadata->view();
-    CO_TRY(confirmed);
+    CO_TRY(co_await node->metadata->view());
     co_return member_named(*node->cluster, name);
 }
 
@@ -61,12 +60,11 @@ Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest reques
     const auto allowed = iam::check_has_no_limits(node->metadata->here(), node->entrance->caller());
     if (!allowed) co_return std::unexpected(allowed.error().as_error());
     cluster::Cluster& cluster = *node->cluster;
-    auto minted =
-        co_await cluster.join_server().mint(request.ttl_ms, cluster.address(), node->changes());
-    CO_TRY(minted);
+    CO_TRY_ASSIGN(auto minted, co_await cluster.join_server().mint(
+                                   request.ttl_ms, cluster.address(), node->changes()));
     co_return JoinToken{
-        .token = minted->text,
-        .expires = base::iso8601(node->metadata->here().shown_date(minted->expires_ms))};
+        .token = minted.text,
+        .expires = base::iso8601(node->metadata->here().shown_date(minted.expires_ms))};
 }
 
 Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) {
@@ -85,11 +83,10 @@ Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) 
         CO_TRY_ASSIGN(const base::NodeId id, found);
         asked.set_node_id(std::string(id.view()));
     }
-    auto judged = co_await node->cluster->keeper().can_stop(std::move(asked));
-    CO_TRY(judged);
-    StopVerdict answer{.can_stop = judged->yes(), .reason = judged->reason()};
-    answer.not_checked = judged->not_checked();
-    answer.nodes.assign(judged->nodes().begin(), judged->nodes().end());
+    CO_TRY_ASSIGN(auto judged, co_await node->cluster->keeper().can_stop(std::move(asked)));
+    StopVerdict answer{.can_stop = judged.yes(), .reason = judged.reason()};
+    answer.not_checked = judged.not_checked();
+    answer.nodes.assign(judged.nodes().begin(), judged.nodes().end());
     std::ranges::sort(answer.nodes);
     const auto status = co_await node->cluster->keeper().status();
     if (status) answer.upgrade = releases_in(*node->cluster, *status);
@@ -99,25 +96,21 @@ Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) 
 Task<Result<NewLeader>> transfer_leadership(ClusterCall* node, NodeRequest request) {
     base::NodeId id;
     if (!request.node.empty()) {
-        auto found = co_await find_member(node, request.node);
-        CO_TRY_ASSIGN(id, found);
+        CO_TRY_ASSIGN(id, co_await find_member(node, request.node));
     }
-    auto moved = co_await node->cluster->keeper().transfer(id);
-    CO_TRY(moved);
-    co_return NewLeader{node->cluster->roster().name_of(*moved)};
+    CO_TRY_ASSIGN(auto moved, co_await node->cluster->keeper().transfer(id));
+    co_return NewLeader{node->cluster->roster().name_of(moved)};
 }
 
 Task<Result<Removal>> remove_node(ClusterCall* node, RemoveRequest request) {
-    auto found = co_await find_member(node, request.node);
-    CO_TRY_ASSIGN(const base::NodeId id, found);
+    CO_TRY_ASSIGN(const base::NodeId id, co_await find_member(node, request.node));
     const std::string name = node->cluster->roster().name_of(id);
     if (!request.lost) {
-        auto removed = co_await node->cluster->keeper().remove(id, node->changes());
-        CO_TRY(removed);
+        CO_TRY(co_await node->cluster->keeper().remove(id, node->changes()));
         co_return Removal{.empty = EmptyNodeRemoval{.removed = name, .node_id = id.hex()}};
     }
-    auto asked = co_await node->cluster->keeper().remove_lost(id, request.agreed, node->changes());
-    CO_TRY_ASSIGN(const cluster::NodeLoss loss, asked);
+    CO_TRY_ASSIGN(const cluster::NodeLoss loss, co_await node->cluster->keeper().remove_lost(
+                                                    id, request.agreed, node->changes()));
     LostNodeRemoval lost{.node = name, .node_id = id.hex()};
     if (loss.is_removed) {
         lost.removed = name;

@@ -17,8 +17,8 @@ namespace hamster::admin {
 // has the code `if_refused`.
 inline runtime::Task<Result<Nothing>> commit(Call* node, proto::Command command,
                                              Code if_refused = Code::kConflict) {
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(if_refused, answer.detail());
     co_return Nothing{};
 }

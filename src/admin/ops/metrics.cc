@@ -41,10 +41,10 @@ Task<Result<ClusterMetrics>> get_metrics(MetricsCall* node, MetricsRequest reque
     for (const std::string& name : request.names) asked.add_names(name);
     const MembersQuestion question{cluster::kMetrics, "0.8.0", asked.SerializeAsString(),
                                    request.node};
-    auto answers =
-        co_await ask_members(node, question, node->recorder->answer_metrics(question.payload));
-    CO_TRY(answers);
-    auto merge = [sent = std::move(*answers)] {
+    CO_TRY_ASSIGN(
+        auto answers,
+        co_await ask_members(node, question, node->recorder->answer_metrics(question.payload)));
+    auto merge = [sent = std::move(answers)] {
         return merge_metrics(parsed_replies<proto::MetricsReply>(sent));
     };
     ClusterMetrics all = co_await runtime::run_blocking(&node->control->pool, std::move(merge),
@@ -62,10 +62,10 @@ Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node, HistoryReque
     asked.set_span_s(static_cast<std::uint32_t>(request.seconds));
     const MembersQuestion question{cluster::kHistory, "0.8.0", asked.SerializeAsString(),
                                    request.node};
-    auto answers =
-        co_await ask_members(node, question, node->recorder->answer_history(question.payload));
-    CO_TRY(answers);
-    auto merge = [sent = std::move(*answers), span = std::chrono::seconds(asked.span_s())] {
+    CO_TRY_ASSIGN(
+        auto answers,
+        co_await ask_members(node, question, node->recorder->answer_history(question.payload)));
+    auto merge = [sent = std::move(answers), span = std::chrono::seconds(asked.span_s())] {
         return merge_histories(parsed_replies<proto::HistoryReply>(sent), span);
     };
     MetricsHistory all = co_await runtime::run_blocking(&node->control->pool, std::move(merge),

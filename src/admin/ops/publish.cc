@@ -311,10 +311,9 @@ Result<Publication> outcome_of(const NodeFacts& node, const meta::View& view, co
 }  // namespace publishing
 
 runtime::Task<Result<Publication>> publish_bucket(Call* node, PublishRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(publishing::Plan plan, publishing::allowed_plan(*node, *viewed, request));
-    CO_TRY_ASSIGN(Publication outcome, publishing::outcome_of(node->facts, *viewed, plan));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(publishing::Plan plan, publishing::allowed_plan(*node, viewed, request));
+    CO_TRY_ASSIGN(Publication outcome, publishing::outcome_of(node->facts, viewed, plan));
     node->waive_record();  // each command has its own
     if (request.dry_run) co_return outcome;
     for (publishing::Step& step : plan.steps) {

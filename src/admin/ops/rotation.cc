@@ -9,8 +9,7 @@ using runtime::Task;
 namespace {
 
 Task<Result<Nothing>> begin_rotation(ClusterCall* node, proto::Rotation::What what) {
-    auto begun = co_await node->cluster->rotation().begin(what, node->changes());
-    CO_TRY(begun);
+    CO_TRY(co_await node->cluster->rotation().begin(what, node->changes()));
     co_return Nothing{};
 }
 
@@ -25,8 +24,7 @@ Task<Result<Nothing>> rotate_ca(ClusterCall* node, Nothing /*request*/) {
 }
 
 Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing /*request*/) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     CO_TRY_ASSIGN(const auto rotation, view.rotation());
     if (!rotation) {  // the files of this node may follow in a moment
         co_return RotationProgress{.what = node->cluster->rotation().is_settled() ? "" : "secret"};

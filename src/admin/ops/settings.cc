@@ -50,10 +50,9 @@ Task<Result<Settings>> shown_settings(Call* node, meta::View view,
     if (!has_limit) co_return shown;
     const std::uint64_t now_ms = node->metadata->date_now();
     auto work = [&] { return longer_defaults(view, settings, now_ms); };
-    auto longer =
-        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY(longer);
-    if (longer->count > 0) shown.longer_defaults = std::move(*longer);
+    CO_TRY_ASSIGN(auto longer, co_await runtime::run_blocking(&node->control->pool, work,
+                                                              runtime::WorkKind::kComputes));
+    if (longer.count > 0) shown.longer_defaults = std::move(longer);
     co_return shown;
 }
 
@@ -99,8 +98,7 @@ Result<void> change_setting(proto::ClusterSettings& settings, std::string_view n
 
 // Refuses a lower limit that cuts the default retention of a bucket.
 Task<Result<void>> check_defaults_fit(Call* node, std::string limit) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     CO_TRY_ASSIGN(proto::ClusterSettings settings, view.settings());
     const std::uint64_t now_ms = node->metadata->date_now();
     proto::Retention longest;
@@ -108,9 +106,8 @@ Task<Result<void>> check_defaults_fit(Call* node, std::string limit) {
     meta::cut_to_limit(settings, now_ms, &longest);
     CO_TRY(change_setting(settings, kRetentionSetting, limit));
     if (!meta::why_too_long(settings, longest, now_ms)) co_return Result<void>{};
-    const auto then = co_await shown_settings(node, view, settings);
-    CO_TRY(then);
-    const std::optional<LongerDefaults>& longer = then->longer_defaults;
+    CO_TRY_ASSIGN(const auto then, co_await shown_settings(node, view, settings));
+    const std::optional<LongerDefaults>& longer = then.longer_defaults;
     if (!longer) co_return Result<void>{};
     co_return fail(
         Code::kPrecondition,
@@ -118,14 +115,13 @@ Task<Result<void>> check_defaults_fit(Call* node, std::string limit) {
                     "be locked for only {}. Nothing has been changed: say -force to agree",
                     fmt::join(longer->buckets, ", "),
                     longer->count > longer->buckets.size() ? ", and more" : "",
-                    then->max_retention));
+                    then.max_retention));
 }
 
 }  // namespace
 
 Task<Result<Settings>> get_settings(Call* node, Nothing /*request*/) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     CO_TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
     auto shown = co_await shown_settings(node, view, settings);
     co_return shown;
@@ -137,25 +133,22 @@ Task<Result<Settings>> set_setting(Call* node, SettingRequest request) {
         co_return std::unexpected(needs_socket("the setting max-retention"));
     }
     if (request.name == kRetentionSetting && !request.agreed) {
-        const auto checked = co_await check_defaults_fit(node, request.value);
-        CO_TRY(checked);
+        CO_TRY(co_await check_defaults_fit(node, request.value));
     }
     SettingsChange change = [&](const meta::View& view, proto::ClusterSettings* settings) {
         const bool is_of_feed = request.name == kFeedSizeSetting || request.name == kFeedAgeSetting;
         return is_of_feed ? change_feed_setting(view, request, node->metadata->date_now(), settings)
                           : change_setting(*settings, request.name, request.value);
     };
-    auto changed = co_await change_cluster_settings(node, std::move(change));
-    CO_TRY(changed);
-    auto shown = co_await shown_settings(node, node->metadata->here(), *changed);
+    CO_TRY_ASSIGN(auto changed, co_await change_cluster_settings(node, std::move(change)));
+    auto shown = co_await shown_settings(node, node->metadata->here(), changed);
     co_return shown;
 }
 
 Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node, SettingsChange change) {
     constexpr int kTries = 64;  // of those who try at once, one succeeds each time
     for (int tried = 1;; ++tried) {
-        auto viewed = co_await node->metadata->view();
-        CO_TRY_ASSIGN(const meta::View view, viewed);
+        CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
         CO_TRY_ASSIGN(proto::ClusterSettings settings, view.settings());
         CO_TRY_ASSIGN(const proto::Level level, view.level());
         proto::Command command;
@@ -163,8 +156,8 @@ Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node, Setting
         if (level.level() >= meta::kGuardsChangesFrom) *set.mutable_instead_of() = settings;
         CO_TRY(change(view, &settings));
         *set.mutable_settings() = settings;
-        auto proposed = co_await node->changes()->propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        CO_TRY_ASSIGN(const proto::Answer answer,
+                      co_await node->changes()->propose(std::move(command)));
         if (answer.status() == proto::Answer::OK) co_return settings;
         if (answer.status() != proto::Answer::SETTING_CHANGED || tried == kTries) {
             co_return fail(Code::kConflict, answer.detail());

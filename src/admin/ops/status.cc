@@ -247,11 +247,10 @@ Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
         if (notes)
             cluster.view->notes.insert(cluster.view->notes.end(), notes->begin(), notes->end());
     }
-    auto here = co_await node_status(node);
-    CO_TRY(here);
+    CO_TRY_ASSIGN(auto here, co_await node_status(node));
     if (cluster.view) note_lone_promoted_site(node->metadata->here(), &cluster.view->notes);
-    Assessment assessment = assess(*here, node->alarms->look_at_self(), cluster, own_notes(*node));
-    co_return Status{.here = std::move(*here),
+    Assessment assessment = assess(here, node->alarms->look_at_self(), cluster, own_notes(*node));
+    co_return Status{.here = std::move(here),
                      .cluster = std::move(cluster),
                      .assessment = std::move(assessment)};
 }

@@ -38,10 +38,10 @@ Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest req
         if (!version) co_return fail(Code::kInvalid, std::string(kBadCursor));
         after = {request.after->bucket, request.after->key, *version};
     }
-    auto judged = co_await node->reconciler->risk_survey().next_page(std::move(after));
-    CO_TRY(judged);
+    CO_TRY_ASSIGN(auto judged,
+                  co_await node->reconciler->risk_survey().next_page(std::move(after)));
     UnsafePage page;
-    for (const auto& version : judged->unsafe) {
+    for (const auto& version : judged.unsafe) {
         if (!(version.risk == Risk::kAtRisk ? request.at_risk : request.lost)) continue;
         page.objects.push_back(
             {.bucket = version.place.bucket,
@@ -54,7 +54,7 @@ Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest req
              .state = std::string(risk_text(version.risk)),
              .accepted = time_if_set(node->metadata->here().shown_date(version.accepted_ms))});
     }
-    if (const auto& next = judged->next) {
+    if (const auto& next = judged.next) {
         page.next = ObjectCursor{next->bucket, next->key, next->version.hex()};
     }
     co_return page;

@@ -252,17 +252,14 @@ Task<Result<QuotaPage>> list_quotas(Call* node, QuotaPageRequest request) {
 
 Task<Result<QuotaInfo>> set_quota(Call* node, QuotaChange request) {
     CO_TRY_ASSIGN(Quota limits, wanted_limits(request));
-    auto before = co_await node->metadata->view();
-    CO_TRY(before);
-    CO_TRY_ASSIGN(proto::SetQuota set, quota_command(*before, request));
+    CO_TRY_ASSIGN(auto before, co_await node->metadata->view());
+    CO_TRY_ASSIGN(proto::SetQuota set, quota_command(before, request));
     *set.mutable_limits() = std::move(limits);
     proto::Command command;
     *command.mutable_set_quota() = set;
-    auto committed = co_await commit(node, std::move(command));
-    CO_TRY(committed);
-    auto after = co_await node->metadata->view();
-    CO_TRY(after);
-    co_return quota_now(*after, std::move(request.holder), set);
+    CO_TRY(co_await commit(node, std::move(command)));
+    CO_TRY_ASSIGN(auto after, co_await node->metadata->view());
+    co_return quota_now(after, std::move(request.holder), set);
 }
 
 Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request) {

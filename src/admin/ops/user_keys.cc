@@ -87,9 +87,8 @@ runtime::Task<Result<std::vector<UserKey>>> keys_made_by(Call* node, std::set<st
         TRY_ASSIGN(const auto users, view.users());
         return list_of(view, users, keys);
     };
-    auto list = co_await plan_to_read<UserKeyList>(node, read);
-    CO_TRY(list);
-    co_return std::move(list->keys);
+    CO_TRY_ASSIGN(auto list, co_await plan_to_read<UserKeyList>(node, read));
+    co_return std::move(list.keys);
 }
 
 // A name gives no rights, so the caller's own need no check.

@@ -80,9 +80,9 @@ Task<Result<Nothing>> set_user_disabled(UsersCall* node, UserRequest request, bo
         TRY(plan_disabling(view, request.name, disabled, now_ms, command));
         return iam::resumes_at(*command);
     };
-    auto resumed_ms = co_await plan_and_commit<std::uint64_t>(node, request.caller, plan);
-    CO_TRY(resumed_ms);
-    co_await iam::outwait_stop(&node->control->clock, *resumed_ms);
+    CO_TRY_ASSIGN(auto resumed_ms,
+                  co_await plan_and_commit<std::uint64_t>(node, request.caller, plan));
+    co_await iam::outwait_stop(&node->control->clock, resumed_ms);
     co_return Nothing{};
 }
 
@@ -96,9 +96,8 @@ std::optional<std::vector<MadeKey>> as_made_keys(const std::vector<UserKey>& key
 }
 
 Task<Result<EndedKeys>> left_by(UsersCall* node, std::set<std::string> ended) {
-    const auto made = co_await keys_made_by(node, std::move(ended));
-    CO_TRY(made);
-    co_return EndedKeys{.made_keys = as_made_keys(*made)};
+    CO_TRY_ASSIGN(const auto made, co_await keys_made_by(node, std::move(ended)));
+    co_return EndedKeys{.made_keys = as_made_keys(made)};
 }
 
 iam::Outcome<std::set<std::string>> key_ids_of(const meta::View& view, std::string_view name) {
@@ -133,27 +132,22 @@ Task<Result<UserList>> list_users(UsersCall* node, Nothing /*request*/) {
 }
 
 Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request) {
-    auto warning = co_await clear_user_name(node, request.name, request.caller);
-    CO_TRY(warning);
+    CO_TRY_ASSIGN(auto warning, co_await clear_user_name(node, request.name, request.caller));
     const Giver giver{request.caller, &node->control->pool, node->changes()};
-    auto pair = co_await node->identities->create_user(request.name, giver);
-    CO_TRY(pair);
-    co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key, *warning};
+    CO_TRY_ASSIGN(auto pair, co_await node->identities->create_user(request.name, giver));
+    co_return NewKeyPair{request.name, pair.access_key_id, pair.secret_access_key, warning};
 }
 
 Task<Result<EndedKeys>> disable_user(UsersCall* node, UserRequest request) {
-    const auto disabled = co_await set_user_disabled(node, request, true);
-    CO_TRY(disabled);
+    CO_TRY(co_await set_user_disabled(node, request, true));
     const auto read = [&request](const meta::View& view) { return key_ids_of(view, request.name); };
-    auto ids = co_await plan_to_read<std::set<std::string>>(node, read);
-    CO_TRY(ids);
-    co_return co_await left_by(node, std::move(*ids));
+    CO_TRY_ASSIGN(auto ids, co_await plan_to_read<std::set<std::string>>(node, read));
+    co_return co_await left_by(node, std::move(ids));
 }
 
 Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request) {
     const bool stay_ended = iam::are_stops_final(node->metadata->here());
-    const auto enabled = co_await set_user_disabled(node, std::move(request), false);
-    CO_TRY(enabled);
+    CO_TRY(co_await set_user_disabled(node, std::move(request), false));
     const auto flag = node->facts.settings.find("no-signature-v2");
     co_return EnabledUser{stay_ended, flag != node->facts.settings.end() && flag->second == "true"};
 }
@@ -164,18 +158,18 @@ Task<Result<EndedKeys>> delete_user(UsersCall* node, UserRequest request) {
         TRY(plan_deleting(view, request.name, command));
         return key_ids_of(view, request.name);
     };
-    auto ids = co_await plan_and_commit<std::set<std::string>>(node, request.caller, plan);
-    CO_TRY(ids);
-    co_return co_await left_by(node, std::move(*ids));
+    CO_TRY_ASSIGN(auto ids,
+                  co_await plan_and_commit<std::set<std::string>>(node, request.caller, plan));
+    co_return co_await left_by(node, std::move(ids));
 }
 
 Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request) {
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
     limits.name = request.key_name.value_or("");
     const Giver giver{request.caller, &node->control->pool, node->changes()};
-    auto pair = co_await node->identities->create_key(request.name, std::move(limits), giver);
-    CO_TRY(pair);
-    co_return NewKeyPair{request.name, pair->access_key_id, pair->secret_access_key};
+    CO_TRY_ASSIGN(auto pair,
+                  co_await node->identities->create_key(request.name, std::move(limits), giver));
+    co_return NewKeyPair{request.name, pair.access_key_id, pair.secret_access_key};
 }
 
 Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request) {
@@ -184,8 +178,7 @@ Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request)
 
 Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest request) {
     const Giver giver{.through = node->changes()};
-    auto revoked = co_await node->identities->revoke_key(request.access_key_id, giver);
-    CO_TRY(revoked);
+    CO_TRY(co_await node->identities->revoke_key(request.access_key_id, giver));
     std::set<std::string> ended{std::move(request.access_key_id)};
     co_return co_await left_by(node, std::move(ended));
 }
@@ -204,10 +197,9 @@ Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest requ
     // Their holder may make more of them meanwhile.
     constexpr int kMostRounds = 100;
     for (int round = 0; round < kMostRounds; ++round) {
-        const auto made = co_await keys_made_by(node, makers);
-        CO_TRY(made);
-        if (made->empty()) co_return EndedKeys{.deleted_made_keys = as_made_keys(deleted)};
-        for (const UserKey& key : *made) {
+        CO_TRY_ASSIGN(const auto made, co_await keys_made_by(node, makers));
+        if (made.empty()) co_return EndedKeys{.deleted_made_keys = as_made_keys(deleted)};
+        for (const UserKey& key : made) {
             const auto revoked = co_await node->identities->revoke_key(key.access_key_id, giver);
             if (revoked) deleted.push_back(key);
             if (!revoked && revoked.error().code != Code::kNotFound)

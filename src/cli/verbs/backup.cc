@@ -32,16 +32,13 @@ Error file_error(const fs::path& path, const std::error_code& error) {
 
 // Reads the copy, and gives it its name only when it is whole and durable.
 runtime::Task<Result<void>> name_copy(runtime::World* world, std::string part, std::string name) {
-    auto verified = co_await meta::verify_checkpoint(world, &world->disk, part);
-    CO_TRY(verified);
+    CO_TRY(co_await meta::verify_checkpoint(world, &world->disk, part));
     {
-        auto opened = co_await world->disk.open(part, runtime::Disk::Mode::kReadWrite);
-        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
-        auto synced = co_await file->sync();
-        CO_TRY(synced);
+        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file,
+                      co_await world->disk.open(part, runtime::Disk::Mode::kReadWrite));
+        CO_TRY(co_await file->sync());
     }
-    auto renamed = co_await world->disk.rename(part, name);
-    CO_TRY(renamed);
+    CO_TRY(co_await world->disk.rename(part, name));
     auto known = co_await world->disk.sync_dir("");
     co_return known;
 }

@@ -22,10 +22,10 @@ constexpr runtime::Micros kFindEndpointWithin = std::chrono::seconds(30);
 // All clients go to the first address of the name that accepts.
 runtime::Task<Result<std::string>> find_endpoint(runtime::World* world, http::Origin endpoint) {
     const runtime::Time deadline = world->clock.now() + kFindEndpointWithin;
-    auto addresses = co_await world->network.resolve(endpoint.host, endpoint.port, deadline);
-    CO_TRY(addresses);
-    if (addresses->size() == 1) co_return addresses->front();
-    auto connected = co_await http::connect_any(world, std::move(*addresses), deadline);
+    CO_TRY_ASSIGN(auto addresses,
+                  co_await world->network.resolve(endpoint.host, endpoint.port, deadline));
+    if (addresses.size() == 1) co_return addresses.front();
+    auto connected = co_await http::connect_any(world, std::move(addresses), deadline);
     if (!connected) co_return fail(connected.error(), "cannot connect to " + endpoint.host);
     co_return (*connected)->peer();
 }

@@ -117,9 +117,8 @@ runtime::Task<Result<std::uint32_t>> hold_on_all(const Offline* offline, bool is
     if (paths.empty()) paths = {offline->disks.paths.front()};
     Result<std::uint32_t> level = 0;
     for (const std::string& path : paths) {
-        auto drive = co_await offline->loops->drives().open(path, false);
-        CO_TRY(drive);
-        runtime::World world = runtime::world_on(offline->loops->control(), drive->get());
+        CO_TRY_ASSIGN(auto drive, co_await offline->loops->drives().open(path, false));
+        runtime::World world = runtime::world_on(offline->loops->control(), drive.get());
         auto held = co_await node::hold_level(&world, is_held);
         // A disk that was just added has no identity yet. It gets the hold with that.
         if (!held && held.error().code != Code::kNotFound) co_return held;

@@ -175,9 +175,8 @@ void say_ready(const node::Options& options, Serving* serving, Terminal* termina
 
 Task<Result<void>> check_paths(Loops* loops, const node::Options* options, bool makes_node) {
     const node::DiskOptions& disks = options->disks;
-    auto labelled = co_await check_owners(loops, disks, options->is_for_development);
-    CO_TRY(labelled);
-    if (!labelled->empty() || makes_node) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto labelled, co_await check_owners(loops, disks, options->is_for_development));
+    if (!labelled.empty() || makes_node) co_return Result<void>{};
     std::error_code unseen;
     const bool is_there = std::filesystem::is_directory(disks.paths.front(), unseen);
     if (is_there || unseen == std::errc::io_error) co_return Result<void>{};

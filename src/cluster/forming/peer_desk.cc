@@ -88,10 +88,9 @@ Task<proto::JoinReply> PeerDesk::reply(proto::PeerMessage question) {
 
 Task<Result<proto::PeerAnswer>> PeerDesk::invite(proto::PeerAnswer answer, proto::Node joiner) {
     if (auto flaw = meta::flaw_of(joiner)) co_return fail(Code::kInvalid, *std::move(flaw));
-    auto viewed = co_await group_->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const std::vector<proto::Node> members, viewed->nodes());
-    CO_TRY(check_level_for_joiner(*viewed, joiner));
+    CO_TRY_ASSIGN(auto viewed, co_await group_->view());
+    CO_TRY_ASSIGN(const std::vector<proto::Node> members, viewed.nodes());
+    CO_TRY(check_level_for_joiner(viewed, joiner));
     const proto::Node* const old = predecessor_of(joiner, members);
     const auto namesake = std::ranges::find(members, joiner.name(), &proto::Node::name);
     if (namesake != members.end() && &*namesake != old && namesake->node_id() != joiner.node_id()) {
@@ -100,13 +99,11 @@ Task<Result<proto::PeerAnswer>> PeerDesk::invite(proto::PeerAnswer answer, proto
                                    namesake->address(), joiner.name()));
     }
     if (old != nullptr) {
-        auto made = co_await make_way(*old, joiner.name());
-        CO_TRY(made);
+        CO_TRY(co_await make_way(*old, joiner.name()));
         answer.set_replaces(old->node_id());
     }
-    auto minted = co_await join_server_->mint(kPeerTokenLifeMs, joiner.address());
-    CO_TRY(minted);
-    answer.set_token(std::move(minted->text));
+    CO_TRY_ASSIGN(auto minted, co_await join_server_->mint(kPeerTokenLifeMs, joiner.address()));
+    answer.set_token(std::move(minted.text));
     co_return answer;
 }
 
@@ -132,8 +129,7 @@ Task<Result<void>> PeerDesk::make_way(proto::Node old, std::string wanted_name) 
     proto::Command command;
     old.set_name(retired_name(old.name(), id));
     *command.mutable_update_node()->mutable_node() = std::move(old);
-    auto proposed = co_await group_->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group_->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     co_return Result<void>{};
 }

@@ -102,9 +102,9 @@ Task<Heard> PeerAsker::ask(std::string address, proto::PeerQuestion question) {
 Task<Result<proto::PeerAnswer>> PeerAsker::exchange(std::string address,
                                                     proto::PeerQuestion question) {
     const auto nobody = std::make_shared<const runtime::NodeTls>();
-    auto connected = co_await control_->network.connect_node(
-        std::move(address), nobody, control_->clock.now() + kPeerConnectsWithin);
-    CO_TRY_ASSIGN(const rpc::StreamPtr stream, std::move(connected));
+    CO_TRY_ASSIGN(const rpc::StreamPtr stream,
+                  co_await control_->network.connect_node(
+                      std::move(address), nobody, control_->clock.now() + kPeerConnectsWithin));
     stream->set_deadline(control_->clock.now() +
                          (question.has_joiner() ? kPeerInvitesWithin : kPeerTellsWithin));
     const std::vector<std::string> shown = stream->peer_certificates();
@@ -114,12 +114,10 @@ Task<Result<proto::PeerAnswer>> PeerAsker::exchange(std::string address,
     proto::JoinRequest request;
     *request.mutable_question() =
         seal_for_peer(key_, "question\n", shown.front(), question.SerializeAsString());
-    auto sent = co_await write_message(stream.get(), request.SerializeAsString());
-    CO_TRY(sent);
-    auto bytes = co_await read_message(stream.get(), kMaxJoinReply);
-    CO_TRY(bytes);
+    CO_TRY(co_await write_message(stream.get(), request.SerializeAsString()));
+    CO_TRY_ASSIGN(auto bytes, co_await read_message(stream.get(), kMaxJoinReply));
     proto::JoinReply reply;
-    if (!reply.ParseFromString(*bytes) || !reply.has_answer()) {
+    if (!reply.ParseFromString(bytes) || !reply.has_answer()) {
         co_return std::unexpected(peer_refusal(reply));
     }
     co_return open_from_peer<proto::PeerAnswer>(key_, "answer\n", request.question().proof(),

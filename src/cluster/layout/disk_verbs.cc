@@ -111,8 +111,8 @@ Result<void> judge_disks_out_of_use(const proto::ClusterStatus& status, const La
 }  // namespace
 
 Task<Result<void>> DiskVerbs::propose(proto::Command command, meta::Group* through) {
-    auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::either(through, replica_)->propose(std::move(command)));
     switch (answer.status()) {
         case proto::Answer::OK:
             co_return Result<void>{};
@@ -131,13 +131,11 @@ Task<Result<DrainPlan>> DiskVerbs::drain(DiskId disk, bool agreed, meta::Group* 
     CO_TRY_ASSIGN(const auto entry, one_of_several(rows, disk));
     CO_TRY_ASSIGN(const DrainPlan plan, plan_disk_drain(rows, disk));
     if (!entry.is_leaving && !entry.is_dead() && rows.places->held.contains(disk)) {
-        const auto status = co_await status_();
-        CO_TRY(status);
-        CO_TRY(judge_disks_out_of_use(*status, rows, disk));
+        CO_TRY_ASSIGN(const auto status, co_await status_());
+        CO_TRY(judge_disks_out_of_use(status, rows, disk));
     }
     if (entry.disk.state() == proto::Disk::DRAINING || (plan.must_ask() && !agreed)) co_return plan;
-    auto done = co_await propose(set_disk_state(entry.disk, proto::Disk::DRAINING), through);
-    CO_TRY(done);
+    CO_TRY(co_await propose(set_disk_state(entry.disk, proto::Disk::DRAINING), through));
     co_return plan;
 }
 
@@ -169,9 +167,8 @@ Task<Result<void>> DiskVerbs::undrain(DiskId disk, meta::Group* through) {
 // Empty: nobody needs the shards that it keeps.
 Task<Result<std::string>> DiskVerbs::why_still_needed(DiskId disk) {
     for (int look = 0;; ++look) {
-        const auto status = co_await status_();
-        CO_TRY(status);
-        std::string why = why_disk_is_needed(*status, disk);
+        CO_TRY_ASSIGN(const auto status, co_await status_());
+        std::string why = why_disk_is_needed(status, disk);
         if (look == kLooksAtShards || (look > 0 && why.empty())) co_return why;
         if (stopping_) co_return fail(Code::kUnavailable, "the node is stopping");
         co_await control_->clock.sleep(kHeardAnew);
@@ -185,12 +182,11 @@ Task<Result<void>> DiskVerbs::remove(DiskId disk, meta::Group* through) {
     if (std::string why = why_not_empty(rows, entry); !why.empty()) {
         co_return fail(Code::kPrecondition, std::move(why));
     }
-    const auto needed = co_await why_still_needed(disk);
-    CO_TRY(needed);
-    if (!needed->empty()) {
+    CO_TRY_ASSIGN(const auto needed, co_await why_still_needed(disk));
+    if (!needed.empty()) {
         co_return fail(Code::kPrecondition,
                        fmt::format("what {} keeps may be needed: {}. Keep it, and try again later",
-                                   entry.name, *needed));
+                                   entry.name, needed));
     }
     auto done = co_await propose(remove_disk(disk, false), through);
     // The leader removes a replaced disk by itself.
@@ -199,12 +195,11 @@ Task<Result<void>> DiskVerbs::remove(DiskId disk, meta::Group* through) {
 }
 
 Task<Result<NodeLoss>> DiskVerbs::remove_lost(DiskId disk, bool agreed, meta::Group* through) {
-    const auto status = co_await status_();
-    CO_TRY(status);
+    CO_TRY_ASSIGN(const auto status, co_await status_());
     auto read = co_await layout_->read(LiveFrom::kCensus);
     CO_TRY_ASSIGN(const LayoutRows rows, read);
     CO_TRY_ASSIGN(const auto entry, one_of_several(rows, disk));
-    CO_TRY(judge_lost_disk(*status, entry));
+    CO_TRY(judge_lost_disk(status, entry));
     // Else the profile or the spread would become less, and nobody was asked.
     if (rows.places->held.contains(disk) && !entry.is_leaving) {
         co_return fail(
@@ -220,8 +215,7 @@ Task<Result<NodeLoss>> DiskVerbs::remove_lost(DiskId disk, bool agreed, meta::Gr
         CO_TRY_ASSIGN(loss.needed, needed);
         if (!loss.needed.empty()) co_return loss;
     }
-    auto done = co_await propose(remove_disk(disk, agreed), through);
-    CO_TRY(done);
+    CO_TRY(co_await propose(remove_disk(disk, agreed), through));
     loss.is_removed = true;
     co_return loss;
 }

@@ -77,11 +77,10 @@ jobs::Step DurabilityKeeper::count(jobs::Job* job) {
         for (std::uint16_t partition = 0; census.is_counted(partition) && job->goes_on();
              ++partition) {
             if (!recounts_.includes(partition)) continue;
-            const auto was_wrong =
-                co_await census.recount(&control_->pool, replica_->here(), partition, after_page);
-            CO_TRY(was_wrong);
-            if (*was_wrong)
-                LOG_ERROR("cluster", "the counts of partition {} were wrong", partition);
+            CO_TRY_ASSIGN(
+                const auto was_wrong,
+                co_await census.recount(&control_->pool, replica_->here(), partition, after_page));
+            if (was_wrong) LOG_ERROR("cluster", "the counts of partition {} were wrong", partition);
         }
         co_return jobs::Next::idle();
     }
@@ -231,9 +230,8 @@ Task<Result<DurabilityFacts>> DurabilityKeeper::read_facts(std::vector<ShardHold
     facts.metadata = margin();
     if (layout.version() == places_version_) facts.places = places_;
     auto work = [view, &facts] { return add_rows(view, &facts); };
-    const Result<void> added = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                                              runtime::WorkKind::kComputes);
-    CO_TRY(added);
+    CO_TRY(co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                          runtime::WorkKind::kComputes));
     const bool is_at_rest = layout.unsettled() == 0 && !facts.founder.is_zero();
     places_ = is_at_rest ? facts.places : nullptr;
     places_version_ = layout.version();

@@ -38,8 +38,7 @@ Result<void> end_encrypting(const LayoutRows& rows, Command* command) {
 }  // namespace
 
 Task<Result<Reencoding>> LayoutKeeper::look_at_encryption() {
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     proto::Reencode plain;  // with no parity to add, it is for no other blobs
     plain.set_encrypts(true);
@@ -54,12 +53,10 @@ Task<Result<Reencoding>> LayoutKeeper::look_at_encryption() {
 }
 
 Task<Result<Reencoding>> LayoutKeeper::encrypt_existing(meta::Group* through) {
-    auto looked = co_await look_at_encryption();
-    CO_TRY_ASSIGN(Reencoding now, looked);
+    CO_TRY_ASSIGN(Reencoding now, co_await look_at_encryption());
     if (now.is_running || now.left.blobs == 0) co_return now;
     ReencodePlan plan = std::bind_front(begin_encrypting, now.left.bytes);
-    auto done = co_await change_reencode(std::move(plan), through);
-    CO_TRY(done);
+    CO_TRY(co_await change_reencode(std::move(plan), through));
     now.is_running = true;
     now.bytes_at_start = now.left.bytes;
     co_return now;

@@ -75,10 +75,8 @@ Task<Result<LayoutRows>> LayoutKeeper::read_rows(meta::View view) {
 }
 
 Task<Result<LayoutRows>> LayoutKeeper::read(LiveFrom live_from) {
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
-    auto read = co_await read_rows(view);
-    CO_TRY_ASSIGN(LayoutRows rows, read);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
+    CO_TRY_ASSIGN(LayoutRows rows, co_await read_rows(view));
     if (live_from == LiveFrom::kCensus) {
         const meta::BlobCensus& census = replica_->census();
         if (census.is_complete()) rows.live = counted_geometries(census.counts());
@@ -115,8 +113,7 @@ Task<Result<void>> LayoutKeeper::walk_if_due(jobs::Job* job, meta::View view,
                         begun - walk_->at >= std::max(kWalkEvery, walk_->took * kWalkPart);
     if (!is_due) co_return Result<void>{};
     job->wait_for(kWalkOfBlobs);
-    auto counted = co_await count_left(std::move(view), layout.reencode());
-    CO_TRY_ASSIGN(const ReencodeLeft left, counted);
+    CO_TRY_ASSIGN(const ReencodeLeft left, co_await count_left(std::move(view), layout.reencode()));
     const runtime::Time now = control_->clock.now();
     walk_ = Walk{std::move(of), left, now, now - begun};
     co_return Result<void>{};
@@ -198,32 +195,25 @@ Task<Result<bool>> LayoutKeeper::count_blobs(meta::View view) {
     if (counts_all) co_return false;
     Command command;
     command.mutable_count_blobs()->set_limit(kCountedAtOnce);
-    auto proposed = co_await propose(std::move(command));
-    CO_TRY(proposed);
+    CO_TRY(co_await propose(std::move(command)));
     co_return true;
 }
 
 jobs::Step LayoutKeeper::keep_once(jobs::Job* job) {
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
-    auto counted = co_await count_blobs(view);
-    CO_TRY(counted);
-    if (*counted) co_return jobs::Next::more().after({});
-    auto read = co_await read_rows(view);
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
+    CO_TRY_ASSIGN(auto counted, co_await count_blobs(view));
+    if (counted) co_return jobs::Next::more().after({});
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await read_rows(view));
     note_drained(rows);
-    auto walked = co_await walk_if_due(job, view, rows.layout);
-    CO_TRY(walked);
+    CO_TRY(co_await walk_if_due(job, view, rows.layout));
     if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     const bool is_reencoded = is_walked(rows.layout) && walk_->left.blobs == 0;
-    auto looked = co_await look_for_parity(job, view, &rows);
-    CO_TRY(looked);
+    CO_TRY_ASSIGN(auto looked, co_await look_for_parity(job, view, &rows));
     if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     CO_TRY_ASSIGN(LayoutFacts facts, layout_facts(rows, seen_(), is_reencoded));
-    facts.lacks_parity = *looked;
+    facts.lacks_parity = looked;
     if (at_rest_ == facts) co_return while_at_rest_;
-    auto decided = co_await decide(facts);
-    CO_TRY_ASSIGN(LayoutStep step, decided);
+    CO_TRY_ASSIGN(LayoutStep step, co_await decide(facts));
     if (std::holds_alternative<std::monostate>(step)) {
         const std::string awaited = layout_waits_for(facts);
         while_at_rest_ = awaited.empty() ? jobs::Next::idle() : jobs::Next::waits_for(awaited);
@@ -233,8 +223,7 @@ jobs::Step LayoutKeeper::keep_once(jobs::Job* job) {
     if (!leads() || !job->goes_on()) co_return jobs::Next::busy();
     const std::string why = why_of(step);
     job->wait_for(std::holds_alternative<StartReencode>(step) ? kWalkOfBlobs : "");
-    auto made = co_await command_of(std::move(step), view, &rows);
-    CO_TRY_ASSIGN(Command command, made);
+    CO_TRY_ASSIGN(Command command, co_await command_of(std::move(step), view, &rows));
     if (command.has_set_reencode()) guard(&command, rows.layout);
     auto proposed = co_await propose(std::move(command));
     if (!proposed) co_return fail(proposed.error(), why);
@@ -270,8 +259,7 @@ Task<Result<Command>> LayoutKeeper::command_of(LayoutStep step, meta::View view,
         reencode.set_m(start->profile.m);
         reencode.set_only_without_parity(!start->all);
         reencode.set_raises_parity(!start->all && least_parity(*rows) > 1);
-        auto counted = co_await count_left(std::move(view), reencode);
-        CO_TRY_ASSIGN(const ReencodeLeft left, counted);
+        CO_TRY_ASSIGN(const ReencodeLeft left, co_await count_left(std::move(view), reencode));
         reencode.set_bytes_at_start(left.bytes);
     } else if (std::holds_alternative<StopReencode>(step)) {
         command.mutable_set_reencode();
@@ -292,8 +280,7 @@ void LayoutKeeper::guard(Command* command, const proto::Layout& layout) const {
 Task<Result<void>> LayoutKeeper::change_reencode(ReencodePlan plan, meta::Group* through) {
     constexpr int kTries = 16;  // of those who try at once, one succeeds each time
     for (int tried = 1;; ++tried) {
-        auto read_now = co_await read();
-        CO_TRY_ASSIGN(const LayoutRows rows, read_now);
+        CO_TRY_ASSIGN(const LayoutRows rows, co_await read());
         Command command;
         CO_TRY(plan(rows, &command));
         if (!command.has_set_reencode()) co_return Result<void>{};
@@ -305,8 +292,8 @@ Task<Result<void>> LayoutKeeper::change_reencode(ReencodePlan plan, meta::Group*
 
 // Refusals are errors: kPrecondition; kConflict after guard().
 Task<Result<void>> LayoutKeeper::propose(Command command, meta::Group* through) {
-    auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
-    CO_TRY_ASSIGN(const Answer answer, proposed);
+    CO_TRY_ASSIGN(const Answer answer,
+                  co_await meta::either(through, replica_)->propose(std::move(command)));
     if (answer.status() == Answer::OK) co_return Result<void>{};
     if (answer.status() == Answer::SETTING_CHANGED) {
         co_return fail(Code::kConflict, answer.detail());

@@ -162,8 +162,7 @@ Result<void> end_optimizing(const LayoutRows& rows, Command* command) {
 // ---- how it is ------------------------------------------------------------------------------
 
 Task<Result<ClusterStatus>> LayoutKeeper::complete(ClusterStatus status, LiveFrom live_from) {
-    auto read_now = co_await read(live_from);
-    CO_TRY_ASSIGN(const LayoutRows rows, read_now);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await read(live_from));
     const Facts seen = seen_();
     CO_TRY_ASSIGN(const LayoutFacts facts, layout_facts(rows, seen, false));
     LayoutStatus& layout = *status.mutable_layout();
@@ -301,19 +300,16 @@ std::string why_not_given_up(const LayoutRows& rows, const NodeId& node) {
 // ---- drain, undrain -------------------------------------------------------------------------
 
 Task<Result<DrainPlan>> LayoutKeeper::drain(NodeId node, bool agreed, meta::Group* through) {
-    auto read_now = co_await read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read_now);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await read());
     CO_TRY_ASSIGN(const DrainPlan plan, plan_drain(rows, node));
     const bool is_told = plan.is_leaving && !rows.find(node)->leaves_for_removal();
     if (is_told || (plan.must_ask() && !agreed)) co_return plan;
-    auto done = co_await propose(set_leaving(node, true), through);
-    CO_TRY(done);
+    CO_TRY(co_await propose(set_leaving(node, true), through));
     co_return plan;
 }
 
 Task<Result<void>> LayoutKeeper::undrain(NodeId node, meta::Group* through) {
-    auto read_now = co_await read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read_now);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await read());
     const proto::Node* row = rows.find(node);
     if (row == nullptr) co_return std::unexpected(no_member(node));
     for (const proto::Node& other : rows.nodes) {
@@ -331,16 +327,14 @@ Task<Result<void>> LayoutKeeper::undrain(NodeId node, meta::Group* through) {
 // ---- optimize, set-profile ------------------------------------------------------------------
 
 Task<Result<Reencoding>> LayoutKeeper::look() {
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
     Reencoding now;
     now.profile = Profile{layout.k(), layout.m()};
     proto::Reencode all;
     all.set_k(now.profile.k);
     all.set_m(now.profile.m);
-    auto counted = co_await count_left(view, std::move(all));
-    CO_TRY_ASSIGN(now.left, counted);
+    CO_TRY_ASSIGN(now.left, co_await count_left(view, std::move(all)));
     if (layout.has_reencode()) {
         const proto::Reencode& row = layout.reencode();
         now.is_running = Profile{row.k(), row.m()} == now.profile && !row.only_without_parity();
@@ -350,16 +344,14 @@ Task<Result<Reencoding>> LayoutKeeper::look() {
 }
 
 Task<Result<Reencoding>> LayoutKeeper::optimize(meta::Group* through) {
-    auto looked = co_await look();
-    CO_TRY_ASSIGN(Reencoding now, looked);
+    CO_TRY_ASSIGN(Reencoding now, co_await look());
     if (now.is_running || now.left.blobs == 0) co_return now;
     Command command;
     proto::Reencode& reencode = *command.mutable_set_reencode()->mutable_reencode();
     reencode.set_k(now.profile.k);
     reencode.set_m(now.profile.m);
     reencode.set_bytes_at_start(now.left.bytes);
-    auto done = co_await propose(std::move(command), through);
-    CO_TRY(done);
+    CO_TRY(co_await propose(std::move(command), through));
     now.is_running = true;
     now.bytes_at_start = now.left.bytes;
     co_return now;
@@ -370,8 +362,7 @@ Task<Result<void>> LayoutKeeper::stop_optimizing(meta::Group* through) {
 }
 
 Task<Result<Profile>> LayoutKeeper::set_profile(std::string profile, meta::Group* through) {
-    auto read_now = co_await read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read_now);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await read());
     const bool is_auto = profile == "auto";
     const std::vector<placement::Node> disks = rows.lasting_disks();
     Profile next = disks.empty() ? Profile{} : rows.automatic_profile(disks);
@@ -393,8 +384,7 @@ Task<Result<Profile>> LayoutKeeper::set_profile(std::string profile, meta::Group
     }
     Command command;
     command.mutable_set_profile()->set_pinned(is_auto ? std::string() : profile);
-    auto done = co_await propose(std::move(command), through);
-    CO_TRY(done);
+    CO_TRY(co_await propose(std::move(command), through));
     co_return next;
 }
 

@@ -71,16 +71,15 @@ jobs::Step RedundancyWatch::look() {
     if (control_->clock.now() >= forget_at_) before_.clear();
     if (*inputs != inputs_) {
         auto work = [&view] { return measure(view); };
-        auto measured =
-            co_await runtime::run_blocking(&control_->pool, work, runtime::WorkKind::kComputes);
-        CO_TRY(measured);
+        CO_TRY_ASSIGN(auto measured, co_await runtime::run_blocking(&control_->pool, work,
+                                                                    runtime::WorkKind::kComputes));
         if (inputs->members != inputs_.members) {
             if (loss_.empty()) before_.clear();
         } else if (inputs->choices != inputs_.choices) {
             if (loss_.empty()) before_ = now_;
             forget_at_ = control_->clock.now() + kLossIsReportedFor;
         }
-        now_ = std::move(*measured);
+        now_ = std::move(measured);
         inputs_ = std::move(*inputs);
     }
     loss_ = describe_loss();

@@ -44,8 +44,7 @@ Task<std::string> read_copy_file(runtime::Disk* disk, std::string_view name) {
 // A rename keeps the inode, so the file is true from the moment at which it has its name.
 Task<Result<void>> write_birth(runtime::Disk* disk) {
     const std::string temporary = std::string(kBirthFile) + ".tmp";
-    auto opened = co_await disk->open(temporary, runtime::Disk::Mode::kCreate);
-    CO_TRY_ASSIGN(const auto file, std::move(opened));
+    CO_TRY_ASSIGN(const auto file, co_await disk->open(temporary, runtime::Disk::Mode::kCreate));
     const auto inode = co_await disk->inode(temporary);
     CO_TRY(inode);
     const std::string content = encode_birth(*inode);
@@ -65,8 +64,7 @@ bool is_other_file(const runtime::Inode& written, const runtime::Inode& found) {
 }
 
 Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk) {
-    const auto names = co_await disk->list("");
-    CO_TRY(names);
+    CO_TRY_ASSIGN(const auto names, co_await disk->list(""));
     const std::string birth = co_await read_copy_file(disk, kBirthFile);
     const auto written = decode_birth(birth);
     const auto found = co_await disk->inode(std::string(kBirthFile));
@@ -75,11 +73,11 @@ Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk) {
     if (written && found && is_other_file(*written, *found)) {
         facts.provenance = rpc::Provenance::kCopied;
     }
-    if (std::ranges::contains(*names, kCopyFile)) {
+    if (std::ranges::contains(names, kCopyFile)) {
         facts.provenance = rpc::Provenance::kCopied;
         facts.original_address = co_await read_copy_file(disk, kCopyFile);
     }
-    if (std::ranges::contains(*names, kIsolatedFile)) facts.provenance = rpc::Provenance::kIsolated;
+    if (std::ranges::contains(names, kIsolatedFile)) facts.provenance = rpc::Provenance::kIsolated;
     co_return facts;
 }
 
@@ -88,14 +86,12 @@ Task<Result<void>> mark_copy(runtime::Disk* disk, std::string_view original_addr
 }
 
 Task<Result<void>> mark_isolated(runtime::Disk* disk) {
-    const auto made = co_await disk->open(std::string(kIsolatedFile), runtime::Disk::Mode::kCreate);
-    CO_TRY(made);
+    CO_TRY(co_await disk->open(std::string(kIsolatedFile), runtime::Disk::Mode::kCreate));
     co_return co_await disk->sync_dir("");
 }
 
 Task<Result<void>> mark_original(runtime::Disk* disk) {
-    const auto written = co_await write_birth(disk);
-    CO_TRY(written);
+    CO_TRY(co_await write_birth(disk));
     for (const std::string_view name : {kCopyFile, kIsolatedFile}) {
         auto removed = co_await disk->remove(std::string(name));
         if (!removed && removed.error().code != Code::kNotFound) co_return removed;

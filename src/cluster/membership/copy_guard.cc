@@ -45,8 +45,7 @@ bool has_new_address(const CopyGuard::Start& start) {
 }  // namespace
 
 Task<Result<void>> CopyGuard::examine(Start start) {
-    auto read = co_await read_copy_facts(&control_->disk);
-    CO_TRY_ASSIGN(const CopyFacts facts, read);
+    CO_TRY_ASSIGN(const CopyFacts facts, co_await read_copy_facts(&control_->disk));
     provenance_ = facts.provenance;
     mark_ = facts.mark;
     has_flag_ = start.is_isolated;
@@ -59,8 +58,7 @@ Task<Result<void>> CopyGuard::examine(Start start) {
         isolates = co_await original_answers(control_, start, start.former_address);
     }
     if (isolates) {
-        const auto marked = co_await mark_isolated(&control_->disk);
-        CO_TRY(marked);
+        CO_TRY(co_await mark_isolated(&control_->disk));
         provenance_ = Provenance::kIsolated;
     }
     if (provenance_ != Provenance::kOriginal) {
@@ -100,8 +98,7 @@ Result<void> CopyGuard::may_confirm() const {
 
 Task<Result<void>> CopyGuard::confirm_move() {
     CO_TRY(may_confirm());
-    const auto noted = co_await note_original();
-    CO_TRY(noted);
+    CO_TRY(co_await note_original());
     become_original();
     co_return Result<void>{};
 }
@@ -138,8 +135,7 @@ jobs::Spec CopyGuard::chore() {
 jobs::Step CopyGuard::step() {
     if (provenance_ != Provenance::kOriginal) co_return jobs::Next::idle();
     if (is_noted_) co_return jobs::Next::done();
-    const auto noted = co_await note_original();
-    CO_TRY(noted);
+    CO_TRY(co_await note_original());
     LOG_INFO("cluster", "this data directory counts as the original from now on");
     co_return jobs::Next::done();
 }

@@ -60,8 +60,7 @@ Task<Result<std::string>> read_epoch(runtime::Disk* disk) {
     const std::string copy = spare->substr(stamp.size());
     const bool has_same_sum = text && text->starts_with(copy.substr(0, base::kSumOfFileBytes));
     if (!base::without_sum(copy) || !(spare->starts_with(stamp) || has_same_sum)) co_return text;
-    auto written = co_await runtime::write_file(disk, std::string(kEpochFile), copy);
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(disk, std::string(kEpochFile), copy));
     LOG_ERROR("cluster", "{} was {}, and is restored from {}. Check the disk", kEpochFile,
               text ? "damaged" : "unreadable", kSpareEpochFile);
     co_return copy;

@@ -25,8 +25,7 @@ constexpr std::string_view kOtherCa =
 
 Task<Result<void>> read_exactly(runtime::Stream* stream, base::MutableBytes out) {
     while (!out.empty()) {
-        auto got = co_await stream->read_some(out);
-        CO_TRY_ASSIGN(const std::size_t n, got);
+        CO_TRY_ASSIGN(const std::size_t n, co_await stream->read_some(out));
         if (n == 0) co_return fail(Code::kClosed, "the other side closed the connection");
         out = out.subspan(n);
     }
@@ -164,14 +163,12 @@ Task<Result<void>> write_message(runtime::Stream* stream, std::string message) {
 
 Task<Result<std::string>> read_message(runtime::Stream* stream, std::size_t limit) {
     std::array<std::byte, kLengthBytes> length{};
-    auto head = co_await read_exactly(stream, length);
-    CO_TRY(head);
+    CO_TRY(co_await read_exactly(stream, length));
     const std::size_t size = base::load_le32(length.data());
     if (size > limit) co_return fail(Code::kTooLarge, "a message that is too long");
     std::string message(size, '\0');
-    auto body = co_await read_exactly(
-        stream, base::MutableBytes(reinterpret_cast<std::byte*>(message.data()), size));
-    CO_TRY(body);
+    CO_TRY(co_await read_exactly(
+        stream, base::MutableBytes(reinterpret_cast<std::byte*>(message.data()), size)));
     co_return message;
 }
 

@@ -138,8 +138,7 @@ Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string fi
     if (life_ms == 0 || life_ms > kMaxTokenLifeMs) {
         co_return fail(Code::kInvalid, "a token lives for at least 1 s and at most 30 days");
     }
-    auto viewed = co_await group_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await group_->view());
     CO_TRY_ASSIGN(const crypto::Issuer issuer, open_issuer(view, *secrets_));
     CO_TRY_ASSIGN(const auto nodes, view.nodes());
     crypto::TokenTerms terms;
@@ -158,8 +157,8 @@ Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string fi
     row.set_token_id(std::string(kept.id.view()));
     row.set_secret_hash(std::string(base::as_text(kept.secret_hash)));
     row.set_expires_ms(kept.expires_ms);
-    auto proposed = co_await meta::either(through, group_)->propose(std::move(command));
-    CO_TRY_ASSIGN(const Answer answer, proposed);
+    CO_TRY_ASSIGN(const Answer answer,
+                  co_await meta::either(through, group_)->propose(std::move(command)));
     if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     // If the clocks were put back meanwhile, the token would last longer by that much.
     constexpr std::uint64_t kClockJitterMs = 5000;
@@ -234,9 +233,8 @@ Task<Result<proto::JoinReply>> JoinServer::admit_in_turn(proto::JoinRequest requ
     const runtime::Time came = control_->clock.now();
     bool waits = request.minds_less();
     if (waits) {  // a client without a valid token must not block others
-        auto viewed = co_await group_->view();
-        CO_TRY(viewed);
-        CO_TRY_ASSIGN(waits, has_good_token(*viewed, request, group_->stamp_now()));
+        CO_TRY_ASSIGN(auto viewed, co_await group_->view());
+        CO_TRY_ASSIGN(waits, has_good_token(viewed, request, group_->stamp_now()));
     }
     if (waits) co_await turn_.acquire(1);
     auto reply = co_await weigh_and_admit(std::move(request), came);
@@ -246,8 +244,7 @@ Task<Result<proto::JoinReply>> JoinServer::admit_in_turn(proto::JoinRequest requ
 
 Task<Result<proto::JoinReply>> JoinServer::weigh_and_admit(proto::JoinRequest request,
                                                            runtime::Time came) {
-    auto viewed = co_await group_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await group_->view());
     auto weighed = co_await weigh(view, request, came);
     if (!weighed && request.minds_less()) co_return std::unexpected(weighed.error());
     const JoinCost cost = weighed.value_or(JoinCost{});
@@ -300,11 +297,9 @@ Task<Result<proto::JoinReply>> JoinServer::admit(meta::View view, proto::JoinReq
         CO_TRY_ASSIGN(*admit.mutable_node()->mutable_replaces(),
                       replaced_by(view, request.replaces()));
     }
-    auto proposed = co_await group_->propose(std::move(command));
-    CO_TRY_ASSIGN(const Answer answer, proposed);
+    CO_TRY_ASSIGN(const Answer answer, co_await group_->propose(std::move(command)));
     if (answer.status() != Answer::OK) co_return std::unexpected(refusal(answer));
-    auto viewed_after = co_await group_->view();
-    CO_TRY_ASSIGN(const meta::View after, viewed_after);
+    CO_TRY_ASSIGN(const meta::View after, co_await group_->view());
     CO_TRY_ASSIGN(const auto nodes, after.nodes());
     proto::JoinReply reply;
     reply.set_certificate(certificate->der());

@@ -443,8 +443,7 @@ jobs::Step Keeper::keep_voters(jobs::Job* job) {
     }
     if (const auto* change = std::get_if<Change>(&step)) {
         LOG_INFO("cluster", "voters: {}", change->why);
-        auto changed = co_await replica_->change_members(change->next);
-        CO_TRY(changed);
+        CO_TRY(co_await replica_->change_members(change->next));
     } else if (const auto* hand_over = std::get_if<HandOver>(&step)) {
         LOG_INFO("cluster", "leadership: {}", hand_over->why);
         auto begun = replica_->transfer(hand_over->to);

@@ -42,8 +42,7 @@ Task<Result<std::string>> Keeper::answer_return(std::string payload) {
         co_return fail(Code::kPrecondition, "this is meant for another process of the node");
     }
     if (homecoming_->is_returning()) replica_->set_floor({request.index()});
-    auto arrived = co_await homecoming_->arrive(std::move(request));
-    CO_TRY(arrived);
+    CO_TRY(co_await homecoming_->arrive(std::move(request)));
     co_return std::string();
 }
 

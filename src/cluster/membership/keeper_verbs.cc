@@ -273,9 +273,8 @@ Task<Result<ClusterStatus>> Keeper::status_here(LiveFrom live_from) {
 
 Task<Result<std::string>> Keeper::answer_status() {
     if (!leads()) co_return std::unexpected(kNoLeader);
-    auto status = co_await status_here(LiveFrom::kRows);
-    CO_TRY(status);
-    co_return status->SerializeAsString();
+    CO_TRY_ASSIGN(auto status, co_await status_here(LiveFrom::kRows));
+    co_return status.SerializeAsString();
 }
 
 Task<Result<ClusterStatus>> Keeper::status(LiveFrom live_from) {
@@ -366,9 +365,8 @@ Task<Result<proto::CanStopReply>> Keeper::can_stop(proto::CanStopRequest request
     }
     CO_TRY_ASSIGN(auto reply, parse<proto::CanStopReply>(answered));
     if (!reply.yes() || reply.tries_links()) co_return reply;
-    const auto members = co_await status();
-    CO_TRY(members);
-    co_await judge_for_older_leader(&link_watch_, std::move(request), *members, &reply);
+    CO_TRY_ASSIGN(const auto members, co_await status());
+    co_await judge_for_older_leader(&link_watch_, std::move(request), members, &reply);
     co_return reply;
 }
 
@@ -428,8 +426,7 @@ Task<Result<bool>> Keeper::answers_somebody(NodeId node) {
     if (node == self_id_) co_return true;
     const bool answers_here = co_await ask_health(node);
     if (answers_here) co_return true;
-    auto asked = co_await status();
-    CO_TRY_ASSIGN(const ClusterStatus status, asked);
+    CO_TRY_ASSIGN(const ClusterStatus status, co_await status());
     co_return std::ranges::any_of(status.members(), [&](const ClusterStatus::Member& member) {
         return member.node().node_id() == node.view() && member.is_reachable();
     });

@@ -26,8 +26,7 @@ void LevelKeeper::start() {
 Task<Result<std::string>> LevelKeeper::answer(std::string payload) {
     proto::PromiseRequest request;
     if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
-    auto promised = co_await host_->promise(std::move(request));
-    CO_TRY(promised);
+    CO_TRY(co_await host_->promise(std::move(request)));
     co_return std::string();
 }
 
@@ -36,17 +35,14 @@ Task<Result<void>> LevelKeeper::ask(NodeId node, proto::PromiseRequest request) 
         auto promised = co_await host_->promise(std::move(request));
         co_return promised;
     }
-    auto answered =
-        co_await links_->call(node, kPromise, request.SerializeAsString(), kPromiseWithin);
-    CO_TRY(answered);
+    CO_TRY(co_await links_->call(node, kPromise, request.SerializeAsString(), kPromiseWithin));
     co_return Result<void>{};
 }
 
 jobs::Step LevelKeeper::look(proto::ClusterStatus status) {
     const NextLevel next = next_level(replica_->level(), status);
     if (next.possible <= replica_->level()) co_return jobs::Next::waits_for("all members to agree");
-    auto raised = co_await raise(next.possible);
-    CO_TRY(raised);
+    CO_TRY(co_await raise(next.possible));
     co_return jobs::Next::idle();
 }
 
@@ -66,8 +62,7 @@ Task<Result<void>> LevelKeeper::raise(std::uint32_t level) {
         auto promised = co_await ask(id, request);
         if (!promised) co_return fail(std::move(promised).error(), roster_->name_of(id));
     }
-    auto proposed = co_await replica_->propose(std::move(command));
-    CO_TRY_ASSIGN(const Answer answer, proposed);
+    CO_TRY_ASSIGN(const Answer answer, co_await replica_->propose(std::move(command)));
     if (answer.status() != Answer::OK) co_return fail(Code::kPrecondition, answer.detail());
     LOG_INFO("cluster", "the cluster is at level {} now: releases before {} cannot run any more",
              level, request.release());

@@ -29,8 +29,8 @@ Task<Result<void>> Removal::set_leaving(NodeId node, bool leaving, meta::Group* 
     // So a removal that fails does not take back a `hamster drain` that came meanwhile.
     command.mutable_set_leaving()->set_is_for_removal(replica_->level() >=
                                                       meta::kGuardsChangesFrom);
-    auto proposed = co_await meta::either(through, replica_)->propose(std::move(command));
-    CO_TRY_ASSIGN(const Answer answer, proposed);
+    CO_TRY_ASSIGN(const Answer answer,
+                  co_await meta::either(through, replica_)->propose(std::move(command)));
     if (answer.status() != Answer::OK) co_return fail(Code::kInvalid, answer.detail());
     co_return Result<void>{};
 }
@@ -38,8 +38,7 @@ Task<Result<void>> Removal::set_leaving(NodeId node, bool leaving, meta::Group* 
 Task<Result<void>> Removal::wait_until_it_votes_no_more(NodeId node) {
     const runtime::Time deadline = control_->clock.now() + kRemoveWithin;
     for (;;) {
-        auto viewed = co_await replica_->view();
-        CO_TRY_ASSIGN(const meta::View view, viewed);
+        CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
         CO_TRY_ASSIGN(const auto stored, view.membership());
         if (stored) {
             CO_TRY_ASSIGN(const auto members, raft::members_from(*stored));
@@ -69,8 +68,7 @@ Task<Result<void>> Removal::judge_removal(NodeId node, bool* was_leaving) {
 
 Task<Result<void>> Removal::let_go(NodeId node, bool lost, meta::Group* through) {
     if (!lost) {  // a lost one keeps its vote until it is no member: see voter_policy.h
-        auto waited = co_await wait_until_it_votes_no_more(node);
-        CO_TRY(waited);
+        CO_TRY(co_await wait_until_it_votes_no_more(node));
     }
     Command command;
     command.mutable_remove_node()->set_node_id(std::string(node.view()));
@@ -92,15 +90,14 @@ Task<Result<void>> Removal::let_go(NodeId node, bool lost, meta::Group* through)
 // Empty: nobody needs the shards that it keeps.
 Task<Result<std::string>> Removal::why_still_needed(NodeId node) {
     for (int look = 0;; ++look) {
-        const auto status = co_await status_();
-        CO_TRY(status);
-        const auto member = std::ranges::find_if(status->members(), [&node](const auto& one) {
+        CO_TRY_ASSIGN(const auto status, co_await status_());
+        const auto member = std::ranges::find_if(status.members(), [&node](const auto& one) {
             return one.node().node_id() == node.view();
         });
         const bool holds_some =
-            member != status->members().end() && may_hold_shards(member->health());
+            member != status.members().end() && may_hold_shards(member->health());
         if (!holds_some) co_return std::string();
-        std::string why = why_needed(*status, *member);
+        std::string why = why_needed(status, *member);
         if (look == kLooksAtShards || (look > 0 && why.empty())) co_return why;
         if (stopping_) co_return fail(Code::kUnavailable, "the node is stopping");
         co_await control_->clock.sleep(kHeardAnew);
@@ -113,26 +110,22 @@ Task<Result<void>> Removal::remove(NodeId node, meta::Group* through) {
 
 Task<Result<void>> Removal::remove_drained(NodeId node, bool is_given_up, meta::Group* through) {
     const std::string name = roster_->name_of(node);
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
     CO_TRY_ASSIGN(const bool is_gone, view.is_removed(node));
     if (is_gone) co_return Result<void>{};
     bool was_leaving = false;
-    auto judged = co_await judge_removal(node, &was_leaving);
-    CO_TRY(judged);
+    CO_TRY(co_await judge_removal(node, &was_leaving));
     if (!is_given_up) {
-        const auto why = co_await why_still_needed(node);
-        CO_TRY(why);
-        if (!why->empty()) {
+        CO_TRY_ASSIGN(const auto why, co_await why_still_needed(node));
+        if (!why.empty()) {
             co_return fail(
                 Code::kPrecondition,
                 fmt::format("the shards that {} keeps may be needed: {}. Keep its disk, and "
                             "try again when `hamster status` says that it can be removed",
-                            name, *why));
+                            name, why));
         }
     }
-    auto leaving = co_await set_leaving(node, true, through);
-    CO_TRY(leaving);
+    CO_TRY(co_await set_leaving(node, true, through));
     auto removed = co_await let_go(node, false, through);
     if (removed || was_leaving) co_return removed;
     auto undone = co_await set_leaving(node, false, through);
@@ -142,14 +135,12 @@ Task<Result<void>> Removal::remove_drained(NodeId node, bool is_given_up, meta::
 
 Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed, meta::Group* through) {
     const std::string name = roster_->name_of(node);
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
     NodeLoss loss;
     CO_TRY_ASSIGN(loss.is_removed, view.is_removed(node));
     if (loss.is_removed) co_return loss;
-    auto answers = co_await answers_somebody_(node);
-    CO_TRY(answers);
-    if (*answers) {
+    CO_TRY_ASSIGN(auto answers, co_await answers_somebody_(node));
+    if (answers) {
         co_return fail(Code::kPrecondition,
                        fmt::format("{0} answers, so nothing of it is lost: `hamster drain {0}`, "
                                    "then remove it without -lost",
@@ -167,11 +158,9 @@ Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed, meta::Grou
             CO_TRY_ASSIGN(loss.needed, needed);
             if (!loss.needed.empty()) co_return loss;
         }
-        auto removed = co_await remove_drained(node, true, through);
-        CO_TRY(removed);
+        CO_TRY(co_await remove_drained(node, true, through));
     } else if (agreed) {
-        auto gone = co_await let_go(node, true, through);
-        CO_TRY(gone);
+        CO_TRY(co_await let_go(node, true, through));
     } else {
         co_return loss;
     }

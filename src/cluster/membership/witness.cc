@@ -213,8 +213,7 @@ jobs::Step Witness::keep_stored() {
         }
         checks_[self_].is_under_way = false;
     }
-    auto stored = co_await store();
-    CO_TRY(stored);
+    CO_TRY(co_await store());
     co_return jobs::Next::idle();
 }
 

@@ -86,8 +86,7 @@ Task<Result<std::string>> Witness::answer_check(std::string payload) {
     proto::CompareRequest request;
     if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
     const raft::LogIndex common{request.index()};
-    auto found = co_await chains_.chain_at(common);
-    CO_TRY_ASSIGN(const std::uint64_t chain, found);
+    CO_TRY_ASSIGN(const std::uint64_t chain, co_await chains_.chain_at(common));
     proto::CompareReply reply;
     reply.set_is_parted(chain != 0 && request.chain() != 0 && chain != request.chain());
     co_return reply.SerializeAsString();

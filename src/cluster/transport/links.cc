@@ -338,10 +338,9 @@ std::string Links::trouble_with(NodeId node) const {
 }
 
 Task<Result<void>> Links::try_port(NodeId node) {
-    auto stream = co_await dial(node);
-    CO_TRY(stream);
-    const Result<NodeId> found = verify(**stream);
-    (*stream)->close();
+    CO_TRY_ASSIGN(auto stream, co_await dial(node));
+    const Result<NodeId> found = verify(*stream);
+    stream->close();
     CO_TRY(found);
     if (*found == node) co_return Result<void>{};
     co_return fail(Code::kUnavailable, roster_->name_of(*found) + " answers there");

@@ -29,16 +29,14 @@ jobs::Step RotationKeeper::look(jobs::Job* job) {
     if (!job->goes_on() || !meta::leads(*replica_)) co_return own;
     CO_TRY_ASSIGN(const auto rotation, replica_->here().rotation());
     if (!rotation && part_->needs_new_ca()) {
-        const auto begun = co_await part_->begin(Rotation::CA);
-        CO_TRY(begun);
+        CO_TRY(co_await part_->begin(Rotation::CA));
         LOG_WARN("cluster", "the CA's key was lost with the master key: the CA is replaced");
         co_return jobs::Next::more();
     }
     if (!rotation) co_return own;
-    const auto led = co_await lead(job, *rotation);
-    CO_TRY(led);
+    CO_TRY_ASSIGN(const auto led, co_await lead(job, *rotation));
     CO_TRY(own);
-    co_return led->after(kRotateEvery);
+    co_return led.after(kRotateEvery);
 }
 
 jobs::Step RotationKeeper::lead(jobs::Job* job, Rotation rotation) {
@@ -50,8 +48,7 @@ jobs::Step RotationKeeper::lead(jobs::Job* job, Rotation rotation) {
     const bool are_all_up =
         std::ranges::all_of(status.members(), [](const auto& one) { return one.is_reachable(); });
     if (part_->is_lost(rotation) && are_all_up) {
-        auto replaced = co_await part_->replace_lost(std::move(rotation));
-        CO_TRY(replaced);
+        CO_TRY(co_await part_->replace_lost(std::move(rotation)));
         co_return jobs::Next::more();
     }
     const std::vector<std::string> awaited = waits_for(rotation, status);
@@ -70,8 +67,7 @@ jobs::Step RotationKeeper::advance(Rotation rotation, proto::ClusterStatus statu
     for (const auto& member : status.members()) {
         command.mutable_advance_rotation()->add_members(member.node().node_id());
     }
-    auto proposed = co_await replica_->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await replica_->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     const bool is_ca = rotation.what() == Rotation::CA;
     LOG_INFO("cluster", "{}",
@@ -117,8 +113,7 @@ jobs::Step RotationKeeper::reseal(Rotation rotation) {
         has_old && ring.find(present.mark()) && crypto::mark_of(ring.present()) == present.mark();
     if (!has_both) co_return jobs::Next::waits_for("both cluster secrets on this node");
     CO_TRY_ASSIGN(proto::Command command, order_for(rotation, !present.lost().empty()));
-    auto proposed = co_await replica_->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await replica_->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     CO_TRY_ASSIGN(const auto left, replica_->here().rotation());
     if (!left) LOG_INFO("cluster", "nothing needs the cluster secret before any more");

@@ -170,8 +170,7 @@ jobs::Step RotationPart::follow() {
         co_return jobs::Next::waits_for("a node that has the other cluster secret");
     }
     CO_TRY(secrets);
-    auto cas = co_await follow_cas(*viewed, wanted);
-    CO_TRY(cas);
+    CO_TRY(co_await follow_cas(*viewed, wanted));
     co_return jobs::Next::busy();
 }
 
@@ -200,8 +199,7 @@ Task<Result<void>> RotationPart::take(Credentials next) {
     if (!secrets_->knows_file_key()) co_return fail(Code::kUnavailable, "cluster.secret is locked");
     const KeySealing sealing = key_sealing();
     next.key_sealing = sealing.print();
-    auto stored = co_await store_credentials(control_, keys_, next, sealing);
-    CO_TRY(stored);
+    CO_TRY(co_await store_credentials(control_, keys_, next, sealing));
     links_->renew(std::move(next));
     note_life();
     if (on_credentials_) co_await on_credentials_();
@@ -222,8 +220,7 @@ Task<Result<void>> RotationPart::follow_secrets(Wanted wanted) {
     CO_TRY(fetched);
     const bool is_used = secrets_->ring()->use(wanted.secret.mark(), wanted.secret.number());
     HAMSTER_ASSERT(is_used || wanted.is_lost(wanted.secret.mark()));
-    auto kept = co_await secrets_->keep(present, other);
-    CO_TRY(kept);
+    CO_TRY(co_await secrets_->keep(present, other));
     LOG_INFO("cluster", "{}",
              other.empty() ? "cluster.secret holds the cluster secret in use"
                            : "this node has both cluster secrets");
@@ -268,8 +265,7 @@ Task<Result<void>> RotationPart::follow_cas(meta::View view, Wanted wanted) {
         CO_TRY_ASSIGN(auto certificate, crypto::Certificate::from_der(base::as_bytes(other)));
         CO_TRY_ASSIGN(next.other_ca, crypto::ClusterCa::from(std::move(certificate)));
     }
-    auto taken = co_await take(next);
-    CO_TRY(taken);
+    CO_TRY(co_await take(next));
     LOG_INFO("cluster", "this node's certificate is of the CA {}{}",
              next.ca.certificate().fingerprint().hex(),
              next.other_ca ? ", and another CA is trusted, too" : "");
@@ -298,8 +294,7 @@ Task<Result<void>> RotationPart::renew_in_time() {
     if (issuer.ca().certificate() != next.ca.certificate()) co_return Result<void>{};
     CO_TRY_ASSIGN(next.certificate,
                   issuer.issue(keys_, crypto::SigningRequest::make(next.key), self_, now_ms));
-    auto taken = co_await take(std::move(next));
-    CO_TRY(taken);
+    CO_TRY(co_await take(std::move(next)));
     LOG_INFO("cluster", "this node has renewed its certificate");
     co_return Result<void>{};
 }
@@ -318,8 +313,7 @@ Task<Result<void>> RotationPart::begin_now(Rotation::What what, meta::Group* thr
         co_return fail(Code::kPrecondition,
                        "not all nodes run a release that can do this: see `hamster status`");
     }
-    auto viewed = co_await replica_->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
     CO_TRY_ASSIGN(const auto rotation, view.rotation());
     if (rotation && rotation->what() == what) co_return Result<void>{};
     if (rotation) {
@@ -359,9 +353,8 @@ Task<Result<void>> RotationPart::follow_master_key(bool is_lost, meta::Group* th
 }
 
 Task<Result<void>> RotationPart::follow_master_key_now(bool is_lost, meta::Group* through) {
-    auto viewed = co_await replica_->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(*viewed));
+    CO_TRY_ASSIGN(auto viewed, co_await replica_->view());
+    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(viewed));
     const std::string present = wanted.secret.mark();
     const bool is_locked = !secrets_->ring()->why_locked().empty();
     if (is_locked) (void)co_await fetch(present);
@@ -382,9 +375,8 @@ Task<Result<void>> RotationPart::begin_secret(std::string instead_of, meta::Grou
     const crypto::Key256 next = keys_->key();
     const std::string present = lost.empty() ? crypto::mark_of(ring->present()) : lost;
     ring->add(next);
-    auto kept = co_await secrets_->keep(lost.empty() ? present : secrets_->first_mark(),
-                                        crypto::mark_of(next));
-    CO_TRY(kept);
+    CO_TRY(co_await secrets_->keep(lost.empty() ? present : secrets_->first_mark(),
+                                   crypto::mark_of(next)));
     proto::Command command;
     proto::BeginRotation& begin = *command.mutable_begin_rotation();
     begin.set_what(Rotation::SECRET);

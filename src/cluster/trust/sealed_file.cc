@@ -62,9 +62,9 @@ Task<Result<FileKey>> Unsealer::unwrap(std::string outside, std::string wrapped)
 Task<Result<FileKey>> Unsealer::make_key(crypto::KeySource* keys) const {
     HAMSTER_ASSERT(wrappers.present != nullptr);
     const Key256 key = keys->key();
-    auto wrapped = co_await crypto::wrap_and_verify(wrappers.present.get(), control, key);
-    CO_TRY(wrapped);
-    co_return FileKey{wrappers.present->name(), std::move(*wrapped), key_for_files(key)};
+    CO_TRY_ASSIGN(auto wrapped,
+                  co_await crypto::wrap_and_verify(wrappers.present.get(), control, key));
+    co_return FileKey{wrappers.present->name(), std::move(wrapped), key_for_files(key)};
 }
 
 proto::SealedFile seal_file(crypto::KeySource* keys, const FileKey& key, std::string_view plaintext,

@@ -74,8 +74,7 @@ Task<Result<void>> restore_secret(runtime::Disk* disk, std::string name, std::st
     if (!entry) co_return Result<void>{};
     const auto own = co_await read_twice(disk, name);
     if (own == entry->content) co_return Result<void>{};
-    auto written = co_await replace_and_wipe(disk, name, entry->content);
-    CO_TRY(written);
+    CO_TRY(co_await replace_and_wipe(disk, name, entry->content));
     LOG_ERROR("cluster", "{} was {}, and is restored from {}. Check the disk", name,
               own ? "damaged" : "unreadable", kSpareSecretFile);
     co_return Result<void>{};
@@ -88,13 +87,11 @@ Task<Result<std::string>> seal_spare(runtime::Disk* disk, crypto::KeySource* key
     const auto entry = spare_entry_of(*inode, spare);
     if (entry && entry->content == content) co_return entry->bytes;
     // An operator may have written to it since the node read it.
-    auto own = co_await runtime::read_file(disk, name, kMostSpareBytes);
-    CO_TRY(own);
-    if (*own != content) co_return fail(Code::kConflict, name + " has changed");
+    CO_TRY_ASSIGN(auto own, co_await runtime::read_file(disk, name, kMostSpareBytes));
+    if (own != content) co_return fail(Code::kConflict, name + " has changed");
     const auto tag = Key256::from_bytes(base::as_bytes(inode->tag));
     const Key256 key = tag ? *tag : keys->key();
-    auto tagged = co_await disk->set_tag(name, std::string(base::as_text(key.bytes())));
-    CO_TRY(tagged);
+    CO_TRY(co_await disk->set_tag(name, std::string(base::as_text(key.bytes()))));
     co_return with_length(
         crypto::seal(keys, key, base::as_bytes(content), base::as_bytes(spare_context(*inode))));
 }
@@ -102,15 +99,15 @@ Task<Result<std::string>> seal_spare(runtime::Disk* disk, crypto::KeySource* key
 Task<Result<void>> write_spare_secrets(runtime::Disk* disk, crypto::KeySource* keys,
                                        std::string first, std::string other) {
     const std::string spare = co_await read_spare_secrets(disk);
-    auto next = co_await seal_spare(disk, keys, std::string(kSecretFile), first, spare);
-    CO_TRY(next);
+    CO_TRY_ASSIGN(auto next,
+                  co_await seal_spare(disk, keys, std::string(kSecretFile), first, spare));
     if (!other.empty()) {
-        auto second = co_await seal_spare(disk, keys, std::string(kOtherSecretFile), other, spare);
-        CO_TRY(second);
-        *next += *second;
+        CO_TRY_ASSIGN(auto second,
+                      co_await seal_spare(disk, keys, std::string(kOtherSecretFile), other, spare));
+        next += second;
     }
-    if (*next == spare) co_return Result<void>{};
-    co_return co_await replace_and_wipe(disk, std::string(kSpareSecretFile), std::move(*next));
+    if (next == spare) co_return Result<void>{};
+    co_return co_await replace_and_wipe(disk, std::string(kSpareSecretFile), std::move(next));
 }
 
 }  // namespace

@@ -52,19 +52,17 @@ Task<Result<void>> Secrets::store(runtime::Disk* disk, SecretFile present,
 
 Task<Result<std::unique_ptr<Secrets>>> Secrets::load(runtime::Disk* disk, crypto::KeySource* keys,
                                                      Unsealer unsealer) {
-    auto restored = co_await restore_secrets(disk);
-    CO_TRY(restored);
-    auto first = co_await read_secret_file(disk, std::string(kSecretFile));
-    CO_TRY(first);
+    CO_TRY(co_await restore_secrets(disk));
+    CO_TRY_ASSIGN(auto first, co_await read_secret_file(disk, std::string(kSecretFile)));
     std::optional<FileKey> key;
     Result<void> opened;
-    if (first->sealed) {
-        auto unwrapped = co_await unsealer.unwrap(first->sealed->outside(), first->wrapped_key());
-        opened = unwrapped ? first->open(*unwrapped) : std::unexpected(unwrapped.error());
+    if (first.sealed) {
+        auto unwrapped = co_await unsealer.unwrap(first.sealed->outside(), first.wrapped_key());
+        opened = unwrapped ? first.open(*unwrapped) : std::unexpected(unwrapped.error());
         if (opened) key = std::move(*unwrapped);
     }
     std::unique_ptr<Secrets> secrets(
-        new Secrets(disk, keys, std::move(unsealer), std::move(*first)));
+        new Secrets(disk, keys, std::move(unsealer), std::move(first)));
     secrets->file_key_ = std::move(key);
     if (!opened) {
         secrets->ring_.lock(fmt::format("{}, which the keys of users need: {}", kSecretFile,
@@ -158,8 +156,7 @@ Task<Result<void>> Secrets::seal_under(std::string outside, std::string wrapped)
         if (!ring_.find(first_.mark)) co_return fail(Code::kUnavailable, ring_.why_locked());
         file_key_.reset();
     } else if (!file_key_ || file_key_->wrapped != wrapped) {
-        auto key = co_await unsealer_.unwrap(std::move(outside), std::move(wrapped));
-        CO_TRY_ASSIGN(file_key_, key);
+        CO_TRY_ASSIGN(file_key_, co_await unsealer_.unwrap(std::move(outside), std::move(wrapped)));
     }
     auto done = co_await reseal(std::string(kSecretFile), &first_);
     if (done && other_) done = co_await reseal(std::string(kOtherSecretFile), &*other_);
@@ -176,8 +173,7 @@ Task<Result<void>> Secrets::reseal(std::string name, SecretFile* file) {
         file->secret = secret;
         co_return Result<void>{};
     }
-    auto written = co_await replace_and_wipe(disk_, name, next.content);
-    CO_TRY(written);
+    CO_TRY(co_await replace_and_wipe(disk_, name, next.content));
     *file = std::move(next);
     LOG_INFO("cluster", "{} is {} from now on", name,
              file_key_ ? "sealed under the " + file_key_->outside : "not sealed");
@@ -194,20 +190,16 @@ Task<Result<void>> Secrets::keep(std::string present, std::string other) {
     };
     const bool second = !other.empty();
     if (!is_in_a_file(present)) {
-        auto set = co_await set_other(present);
-        CO_TRY(set);
+        CO_TRY(co_await set_other(present));
     }
     if (first_.mark != present && first_.mark != other) {
-        auto promoted = co_await promote_other();
-        CO_TRY(promoted);
+        CO_TRY(co_await promote_other());
     }
     if (second && !is_in_a_file(other)) {
-        auto set = co_await set_other(other);
-        CO_TRY(set);
+        CO_TRY(co_await set_other(other));
     }
     if (!second && other_) {
-        auto dropped = co_await drop_other();
-        CO_TRY(dropped);
+        CO_TRY(co_await drop_other());
     }
     HAMSTER_ASSERT(are_kept(present, other));
     co_await write_spares();
@@ -220,23 +212,19 @@ Task<Result<void>> Secrets::set_other(std::string mark) {
     // It must not be written in clear only because the master key is not available.
     if (!knows_file_key()) co_return fail(Code::kUnavailable, ring_.why_locked());
     if (other_) {
-        auto remembered = co_await remember(*other_, first_.secret.value_or(*secret));
-        CO_TRY(remembered);
+        CO_TRY(co_await remember(*other_, first_.secret.value_or(*secret)));
     }
     SecretFile next = make_secret_file(keys_, file_key_, *secret);
-    auto written = co_await runtime::write_file(disk_, std::string(kOtherSecretFile), next.content);
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(disk_, std::string(kOtherSecretFile), next.content));
     other_ = std::move(next);
     co_return Result<void>{};
 }
 
 Task<Result<void>> Secrets::drop_other() {
     if (!first_.secret) co_return fail(Code::kUnavailable, "cluster.secret is locked");
-    auto remembered = co_await remember(*other_, *first_.secret);
-    CO_TRY(remembered);
+    CO_TRY(co_await remember(*other_, *first_.secret));
     auto old = co_await disk_->open(std::string(kOtherSecretFile), runtime::Disk::Mode::kReadWrite);
-    auto removed = co_await disk_->remove(std::string(kOtherSecretFile));
-    CO_TRY(removed);
+    CO_TRY(co_await disk_->remove(std::string(kOtherSecretFile)));
     other_.reset();
     auto synced = co_await disk_->sync_dir("");
     if (synced && old) co_await wipe_secret(std::move(*old));
@@ -246,11 +234,9 @@ Task<Result<void>> Secrets::drop_other() {
 Task<Result<void>> Secrets::promote_other() {
     HAMSTER_ASSERT(other_.has_value());
     if (!other_->secret) co_return fail(Code::kUnavailable, "cluster.secret.other is locked");
-    auto remembered = co_await remember(first_, *other_->secret);
-    CO_TRY(remembered);
+    CO_TRY(co_await remember(first_, *other_->secret));
     auto old = co_await disk_->open(std::string(kSecretFile), runtime::Disk::Mode::kReadWrite);
-    auto renamed = co_await disk_->rename(std::string(kOtherSecretFile), std::string(kSecretFile));
-    CO_TRY(renamed);
+    CO_TRY(co_await disk_->rename(std::string(kOtherSecretFile), std::string(kSecretFile)));
     first_ = *other_;
     other_.reset();
     auto synced = co_await disk_->sync_dir("");
@@ -263,8 +249,7 @@ Task<Result<void>> Secrets::save_unread_past() {
     if (!has_read_past_) co_await load_past();
     if (has_read_past_) co_return Result<void>{};
     const std::string aside = std::string(kPastSecretsFile) + ".unread";
-    auto renamed = co_await disk_->rename(std::string(kPastSecretsFile), aside);
-    CO_TRY(renamed);
+    CO_TRY(co_await disk_->rename(std::string(kPastSecretsFile), aside));
     LOG_WARN("cluster", "{} cannot be read and is {} from now on", kPastSecretsFile, aside);
     has_read_past_ = true;
     auto synced = co_await disk_->sync_dir("");
@@ -285,8 +270,7 @@ Task<Result<void>> Secrets::remember_locked(SecretFile file) {
 Task<Result<void>> Secrets::remember(SecretFile file, Key256 under) {
     if (!file.secret) co_return co_await remember_locked(std::move(file));
     const Key256 secret = *file.secret;
-    auto saved = co_await save_unread_past();
-    CO_TRY(saved);
+    CO_TRY(co_await save_unread_past());
     std::vector<Key256> next = past_;
     std::erase(next, secret);
     std::erase(next, under);
@@ -296,8 +280,7 @@ Task<Result<void>> Secrets::remember(SecretFile file, Key256 under) {
     for (const Key256& one : next) bytes += base::as_text(one.bytes());
     const std::string sealed =
         crypto::seal(keys_, under, base::as_bytes(bytes), base::as_bytes(kPastContext));
-    auto written = co_await runtime::write_file(disk_, std::string(kPastSecretsFile), sealed);
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(disk_, std::string(kPastSecretsFile), sealed));
     past_ = std::move(next);
     co_return Result<void>{};
 }

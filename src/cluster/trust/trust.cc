@@ -41,9 +41,8 @@ Task<Result<std::string>> read_pem(runtime::Disk* disk, std::string_view file) {
 }
 
 Task<Result<crypto::ClusterCa>> load_ca(runtime::Disk* disk, std::string_view file) {
-    auto text = co_await read_pem(disk, file);
-    CO_TRY(text);
-    auto certificate = crypto::Certificate::from_pem(*text);
+    CO_TRY_ASSIGN(auto text, co_await read_pem(disk, file));
+    auto certificate = crypto::Certificate::from_pem(text);
     if (!certificate) co_return std::unexpected(with_advice(certificate.error(), file));
     auto ca = crypto::ClusterCa::from(std::move(*certificate));
     if (!ca) co_return std::unexpected(with_advice(ca.error(), file));
@@ -96,8 +95,7 @@ Task<Result<NodeKey>> decode_node_key(std::string text, const Unsealer* unsealer
     if (is_sealed_file(text)) {
         auto file = decode_sealed_file(text);
         if (!file) co_return std::unexpected(with_advice(file.error(), kNodeKeyFile));
-        auto opened = co_await open_node_key(std::move(*file), unsealer, &sealing);
-        CO_TRY_ASSIGN(text, opened);
+        CO_TRY_ASSIGN(text, co_await open_node_key(std::move(*file), unsealer, &sealing));
     }
     auto key = crypto::SigningKey::from_pem(text);
     if (!key) co_return std::unexpected(with_advice(key.error(), kNodeKeyFile));
@@ -123,18 +121,15 @@ Task<Result<void>> spread(runtime::Disk* disk, std::vector<std::string> blocks) 
         auto writing = may_leave_clear_key(name, blocks[i])
                            ? replace_and_wipe(disk, name, blocks[i])
                            : runtime::write_file(disk, name, blocks[i]);
-        auto written = co_await std::move(writing);
-        CO_TRY(written);
+        CO_TRY(co_await std::move(writing));
     }
     if (blocks.size() < kRenewed.size()) {
         auto removed = co_await disk->remove(std::string(kOtherCaFile));
         if (!removed && removed.error().code != Code::kNotFound) co_return removed;
         // Before the next removal: else that one alone may be left after a crash.
-        auto synced = co_await disk->sync_dir("");
-        CO_TRY(synced);
+        CO_TRY(co_await disk->sync_dir(""));
     }
-    auto done = co_await disk->remove(std::string(kRenewalFile));
-    CO_TRY(done);
+    CO_TRY(co_await disk->remove(std::string(kRenewalFile)));
     auto synced = co_await disk->sync_dir("");
     co_return synced;
 }
@@ -179,42 +174,34 @@ std::string KeySealing::print() const {
 }
 
 Task<Result<Credentials>> load_credentials(runtime::Disk* disk, Unsealer unsealer) {
-    auto ended = co_await end_renewal(disk);
-    CO_TRY(ended);
-    auto key_text = co_await read_pem(disk, kNodeKeyFile);
-    CO_TRY(key_text);
-    auto certificate_text = co_await read_pem(disk, kNodeCertificateFile);
-    CO_TRY(certificate_text);
-    auto ca = co_await load_ca(disk, kCaFile);
-    CO_TRY(ca);
-    auto key = co_await decode_node_key(std::move(*key_text), &unsealer);
-    CO_TRY(key);
-    auto certificate = crypto::Certificate::from_pem(*certificate_text);
+    CO_TRY(co_await end_renewal(disk));
+    CO_TRY_ASSIGN(auto key_text, co_await read_pem(disk, kNodeKeyFile));
+    CO_TRY_ASSIGN(auto certificate_text, co_await read_pem(disk, kNodeCertificateFile));
+    CO_TRY_ASSIGN(auto ca, co_await load_ca(disk, kCaFile));
+    CO_TRY_ASSIGN(auto key, co_await decode_node_key(std::move(key_text), &unsealer));
+    auto certificate = crypto::Certificate::from_pem(certificate_text);
     if (!certificate) {
         co_return std::unexpected(with_advice(certificate.error(), kNodeCertificateFile));
     }
-    if (!certificate->is_of(key->key)) {
+    if (!certificate->is_of(key.key)) {
         co_return std::unexpected(with_advice(
             {Code::kInvalid, "it is not the key of " + std::string(kNodeCertificateFile)},
             kNodeKeyFile));
     }
-    auto other = co_await load_other_ca(disk);
-    CO_TRY(other);
-    co_return Credentials{std::move(*ca), std::move(*certificate), std::move(key->key),
-                          std::move(*other), std::move(key->sealing)};
+    CO_TRY_ASSIGN(auto other, co_await load_other_ca(disk));
+    co_return Credentials{std::move(ca), std::move(*certificate), std::move(key.key),
+                          std::move(other), std::move(key.sealing)};
 }
 
 Task<Result<Credentials>> provisional_credentials(runtime::Disk* disk, crypto::KeySource* keys,
                                                   base::NodeId self) {
-    auto ca = co_await load_ca(disk, kCaFile);
-    CO_TRY(ca);
-    auto other = co_await load_other_ca(disk);
-    CO_TRY(other);
-    const crypto::Issuer nobody = crypto::Issuer::found(keys, ca->cluster(), crypto::kBackdatedMs);
+    CO_TRY_ASSIGN(auto ca, co_await load_ca(disk, kCaFile));
+    CO_TRY_ASSIGN(auto other, co_await load_other_ca(disk));
+    const crypto::Issuer nobody = crypto::Issuer::found(keys, ca.cluster(), crypto::kBackdatedMs);
     const crypto::SigningKey key = crypto::SigningKey::generate(keys);
     CO_TRY_ASSIGN(auto certificate, nobody.issue(keys, crypto::SigningRequest::make(key), self,
                                                  crypto::kBackdatedMs));
-    co_return Credentials{std::move(*ca), std::move(certificate), key, std::move(*other)};
+    co_return Credentials{std::move(ca), std::move(certificate), key, std::move(other)};
 }
 
 Task<Result<void>> store_credentials(runtime::World* control, crypto::KeySource* keys,
@@ -228,8 +215,7 @@ Task<Result<void>> store_credentials(runtime::World* control, crypto::KeySource*
     std::string all;
     for (const std::string& block : blocks) all += block;
     HAMSTER_ASSERT(split_pem(all) == blocks);
-    auto noted = co_await runtime::write_file(disk, std::string(kRenewalFile), std::move(all));
-    CO_TRY(noted);
+    CO_TRY(co_await runtime::write_file(disk, std::string(kRenewalFile), std::move(all)));
     auto done = co_await spread(disk, std::move(blocks));
     co_return done;
 }
@@ -239,16 +225,14 @@ Task<Result<crypto::SigningKey>> load_or_create_key(runtime::World* control,
                                                     KeySealing sealing) {
     auto text = co_await read_pem(&control->disk, kNodeKeyFile);
     if (text) {
-        auto old = co_await decode_node_key(std::move(*text), &unsealer);
-        CO_TRY(old);
-        co_return std::move(old->key);
+        CO_TRY_ASSIGN(auto old, co_await decode_node_key(std::move(*text), &unsealer));
+        co_return std::move(old.key);
     }
     if (text.error().code != Code::kNotFound) co_return std::unexpected(std::move(text).error());
     crypto::SigningKey key = crypto::SigningKey::generate(keys);
     std::string content = co_await encode_node_key(control, keys, key.pem(), std::move(sealing));
-    auto written =
-        co_await runtime::write_file(&control->disk, std::string(kNodeKeyFile), std::move(content));
-    CO_TRY(written);
+    CO_TRY(co_await runtime::write_file(&control->disk, std::string(kNodeKeyFile),
+                                        std::move(content)));
     co_return key;
 }
 
@@ -320,8 +304,7 @@ crypto::SecretRing::Sealed seal_ca_key(const crypto::Issuer& issuer, crypto::Key
 Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
                                const crypto::SecretRing* secrets, KeySealing sealing,
                                base::ClusterId cluster, proto::Node self) {
-    auto viewed = co_await group->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await group->view());
     CO_TRY_ASSIGN(const std::optional<proto::Trust> known, view.trust());
     if (known) co_return Result<void>{};
     const auto node = base::NodeId::from_bytes(self.node_id());
@@ -332,9 +315,7 @@ Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys,
     auto certificate = issuer.issue(keys, crypto::SigningRequest::make(key), *node, now_ms);
     CO_TRY(certificate);
     Credentials credentials{issuer.ca(), std::move(*certificate), key};
-    auto stored =
-        co_await store_credentials(control, keys, std::move(credentials), std::move(sealing));
-    CO_TRY(stored);
+    CO_TRY(co_await store_credentials(control, keys, std::move(credentials), std::move(sealing)));
     proto::Command command;
     proto::FoundTrust& found = *command.mutable_found_trust();
     *found.mutable_founder() = std::move(self);
@@ -345,8 +326,7 @@ Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys,
     trust.set_sealed_ca_key(std::move(sealed.bytes));
     trust.set_secret(sealed.secret);
     trust.set_founder(std::string(node->view()));
-    auto proposed = co_await group->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await group->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) {
         co_return fail(Code::kInvalid, "the cluster's CA was not founded: " + answer.detail());
     }

@@ -34,8 +34,7 @@ Outcome<> check_browse(const BrowseRequest& request) {
 
 Task<Outcome<FolderPage>> read_folder(Deputy* deputy, BrowseRequest request) {
     CO_TRY(check_browse(request));
-    auto viewed = co_await deputy->context()->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await deputy->context()->metadata->view());
     const Listing listing{.bucket = request.bucket,
                           .prefix = request.prefix,
                           .is_recursive = request.recursive,

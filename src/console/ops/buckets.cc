@@ -183,8 +183,7 @@ Task<Outcome<BucketsPage>> list_buckets(Call* call, BucketsRequest request) {
                               fmt::format("The limit is from 1 to {}.", kMostBucketsOfPage));
     }
     CO_TRY_ASSIGN(BucketCursor from, opened_cursor(call->site->keys, request.cursor));
-    auto viewed = co_await call->context->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await call->context->metadata->view());
     Deputy deputy(*call);
     BucketSearch search(&deputy, &view, &request, std::move(from));
     for (std::size_t turn_ends = kWorkOfTurn; !search.is_done();) {
@@ -200,8 +199,7 @@ Task<Outcome<BucketsPage>> list_buckets(Call* call, BucketsRequest request) {
 Task<Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request) {
     if (!s3::is_valid_bucket_name(request.bucket))
         co_return std::unexpected(s3::refuse(s3::ErrorCode::kInvalidBucketName).error());
-    auto viewed = co_await call->context->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await call->context->metadata->view());
     CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
     if (!bucket) co_return std::unexpected(s3::refuse(s3::ErrorCode::kNoSuchBucket).error());
     Deputy deputy(*call);

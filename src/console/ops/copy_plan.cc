@@ -109,10 +109,9 @@ class CopyPlanner {
         CO_TRY(compare_places());
         CO_TRY(look_at_versions());
         if (request_.moves && !has_noted("public") && !has_noted("all_users")) {
-            auto found = co_await find_newcomers(deputy_, view_, &from_, &to_);
-            CO_TRY(found);
-            note_if(*found == Newcomers::kSome, "others");
-            note_if(*found == Newcomers::kTooManyToAsk, "unknown_others");
+            CO_TRY_ASSIGN(auto found, co_await find_newcomers(deputy_, view_, &from_, &to_));
+            note_if(found == Newcomers::kSome, "others");
+            note_if(found == Newcomers::kTooManyToAsk, "unknown_others");
         }
         plan_.headers.merge(headers_asking_for(to_.version));
         describe_parts(to_.version, &plan_);
@@ -382,8 +381,7 @@ class CopyPlanner {
 
 Task<Outcome<CopyPlan>> plan_copy(Call* call, CopyPlanRequest request) {
     Deputy deputy(*call);
-    auto viewed = co_await deputy.context()->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await deputy.context()->metadata->view());
     CopyPlanner planner(&deputy, &view, std::move(request));
     auto plan = co_await planner.run();
     CO_TRY(deputy.status());

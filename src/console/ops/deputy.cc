@@ -158,17 +158,15 @@ Task<S3Result<s3::Reply>> Deputy::perform(S3Request request) {
 Task<S3Result<s3::Reply>> Deputy::perform_signed(s3::RequestHead head) {
     CO_TRY_ASSIGN(s3::Address address, s3::parse_address(head, context_->settings->domain,
                                                          context_->settings->public_host));
-    auto verified = co_await authenticator_->verify(&head, &address, request_id_);
-    CO_TRY(verified);
-    auto reply = co_await run(std::move(**verified));
+    CO_TRY_ASSIGN(auto verified, co_await authenticator_->verify(&head, &address, request_id_));
+    auto reply = co_await run(std::move(*verified));
     co_return reply;
 }
 
 Task<S3Result<>> Deputy::refresh() {
     if (is_signed_out(context_->metadata->here(), record_).value_or(true))
         co_return s3::refuse(s3::ErrorCode::kInvalidAccessKeyId);
-    auto session = co_await authenticator_->verify_session(claim_);
-    CO_TRY_ASSIGN(session_, session);
+    CO_TRY_ASSIGN(session_, co_await authenticator_->verify_session(claim_));
     co_return S3Result<>{};
 }
 

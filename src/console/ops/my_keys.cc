@@ -283,8 +283,7 @@ Task<Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing /*request*/) {
         TRY_ASSIGN(answer, describe_keys(own, standing));
         return {};
     };
-    auto done = co_await plan_own_keys(call, "ListMyKeys", std::move(plan));
-    CO_TRY(done);
+    CO_TRY(co_await plan_own_keys(call, "ListMyKeys", std::move(plan)));
     co_return answer;
 }
 

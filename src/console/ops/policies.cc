@@ -171,11 +171,10 @@ Task<Outcome<PolicyReview>> check_policy(Call* call, PolicyCheckRequest request)
     if (!may_know_users) co_return review;
     // A user that is not there is looked for among all users.
     auto look = [&] { return s3::unknown_principal(view, *policy); };
-    auto unknown = co_await runtime::run_blocking(&call->context->world->pool, look,
-                                                  runtime::WorkKind::kComputes);
-    CO_TRY(unknown);
-    review.ok = unknown->empty();
-    if (!review.ok) review.problem = PolicyProblem{std::move(*unknown), 0, 0};
+    CO_TRY_ASSIGN(auto unknown, co_await runtime::run_blocking(&call->context->world->pool, look,
+                                                               runtime::WorkKind::kComputes));
+    review.ok = unknown.empty();
+    if (!review.ok) review.problem = PolicyProblem{std::move(unknown), 0, 0};
     co_return review;
 }
 

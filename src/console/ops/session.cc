@@ -71,9 +71,8 @@ Task<Outcome<Welcome>> welcome(Call* call, admin::Nothing /*request*/) {
     auto offers = sign_ons->known(view);
     if (!offers) {
         auto read = [&] { return sign_ons->read(view); };
-        auto found = co_await runtime::run_blocking(&call->context->world->pool, read,
-                                                    runtime::WorkKind::kComputes);
-        CO_TRY_ASSIGN(offers, found);
+        CO_TRY_ASSIGN(offers, co_await runtime::run_blocking(&call->context->world->pool, read,
+                                                             runtime::WorkKind::kComputes));
     }
     Welcome answer;
     for (SignOns::Offer& one : *offers)
@@ -104,8 +103,8 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
     CO_TRY_ASSIGN(const s3::VerifiedQuery query,
                   s3::Authenticator::verify_query_in(call->session->caller, *call->head, "",
                                                      call->visit->request_id()));
-    auto actions = co_await runtime::run_on(site.control->executor, site.api->actions_of(&query));
-    CO_TRY(actions);
+    CO_TRY_ASSIGN(auto actions,
+                  co_await runtime::run_on(site.control->executor, site.api->actions_of(&query)));
     const s3::Rights& rights = s3::rights_of(call->who());
     co_return SessionFacts{
         .name = call->who().name,
@@ -117,7 +116,7 @@ Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*reques
         .now_ms = call->now_ms(),
         .ends_ms = call->session->record.ends_ms,
         .latest_ms = call->session->record.latest_ms,
-        .actions = std::move(*actions),
+        .actions = std::move(actions),
         .iam = iam_rights_of(call->context, query),
         .s3_url = call->s3_url(),
         .has_public_url = !site.options->public_url.empty(),
@@ -136,9 +135,8 @@ Task<Outcome<Renewal>> renew(Call* call, admin::Nothing /*request*/) {
 }
 
 Task<Outcome<SignedOut>> sign_out(Call* call, admin::Nothing /*request*/) {
-    auto is_revoked = co_await end_session(call);
-    CO_TRY(is_revoked);
-    co_return SignedOut{*is_revoked};
+    CO_TRY_ASSIGN(auto is_revoked, co_await end_session(call));
+    co_return SignedOut{is_revoked};
 }
 
 }  // namespace hamster::console

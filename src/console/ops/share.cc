@@ -110,8 +110,7 @@ Task<Outcome<s3::Credential>> key_for_link(const Call* call, std::string policy,
     details["document"] = policy;
     meta::OnBehalf asked(call->context->metadata,
                          call->caller("ShareObject", &call->who(), details));
-    auto stored = co_await iam::change(&asked, nullptr, std::move(plan));
-    CO_TRY(stored);
+    CO_TRY(co_await iam::change(&asked, nullptr, std::move(plan)));
     s3::Credential key;
     key.secret = pair.secret_access_key;
     key.identity.access_key_id = pair.access_key_id;
@@ -157,8 +156,7 @@ Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* reques
     s3::Credential key = call->session->caller.key();
     const std::uint64_t key_ends_ms = s3::rights_of(call->who()).expires_ms;
     if (call->session->record.is_sign_on) {
-        auto made = co_await key_for_link(call, policy_of_link(*request), link.ends_ms);
-        CO_TRY_ASSIGN(key, made);
+        CO_TRY_ASSIGN(key, co_await key_for_link(call, policy_of_link(*request), link.ends_ms));
     } else if (key_ends_ms != 0 && key_ends_ms < link.ends_ms) {
         link.ends_ms = std::max(key_ends_ms / 1000, now_s + 1) * 1000;
         link.is_shortened = true;

@@ -220,13 +220,12 @@ Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* to
     std::string form = fmt::format("RoleArn={}&RoleSessionName={}&DurationSeconds={}",
                                    base::uri_encode(role_arn, false),
                                    base::uri_encode(session_name_of(*token), false), seconds);
-    auto query = co_await call->visit->authenticator().verify_query(
-        std::move(head), std::move(form), call->visit->request_id());
-    CO_TRY(query);
+    CO_TRY_ASSIGN(auto query, co_await call->visit->authenticator().verify_query(
+                                  std::move(head), std::move(form), call->visit->request_id()));
     iam::KeyPair pair;
     iam::Plan plan = [&](const meta::View& view, proto::Command* command) -> Outcome<> {
-        iam::Call sts{call->context,     &*query, &query->identity(), &view,
-                      &call->site->keys, command, call->now_ms(),     token};
+        iam::Call sts{call->context,     &query,  &query.identity(), &view,
+                      &call->site->keys, command, call->now_ms(),    token};
         TRY(iam::assume_role_with_web_identity(sts));
         TRY_ASSIGN(pair, iam::issued_pair(sts));
         return {};
@@ -234,8 +233,7 @@ Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* to
     boost::json::object details;
     if (!role_arn.empty()) details["RoleArn"] = role_arn;
     meta::OnBehalf asked(call->context->metadata, call->caller("SignIn", nullptr, details));
-    auto changed = co_await iam::change(&asked, nullptr, std::move(plan));
-    CO_TRY(changed);
+    CO_TRY(co_await iam::change(&asked, nullptr, std::move(plan)));
     co_return pair;
 }
 
@@ -283,8 +281,7 @@ Task<Outcome<SignOnBegun>> begin_sign_on(Call* call, SignOnBeginRequest request)
     CO_TRY(provider);
     const Asking asking(call->site->sign_ons);
     CO_TRY(asking.check());
-    auto endpoints = co_await discover(call, provider->issuer());
-    CO_TRY(endpoints);
+    CO_TRY_ASSIGN(auto endpoints, co_await discover(call, provider->issuer()));
     const iam::KeyMaker& keys = call->site->keys;
     const FlowRecord record{.issuer = provider->issuer(),
                             .flow = {.client_id = provider->sign_in().client_id(),
@@ -295,7 +292,7 @@ Task<Outcome<SignOnBegun>> begin_sign_on(Call* call, SignOnBeginRequest request)
                             .proof = unguessable(keys),
                             .ends_ms = call->now_ms() + kLongestFlowMs};
     call->set_cookie(kFlowCookie, boost::json::serialize(admin::to_json(record)));
-    co_return SignOnBegun{authorization_url(*endpoints, record.flow, provider->sign_in().scopes()),
+    co_return SignOnBegun{authorization_url(endpoints, record.flow, provider->sign_in().scopes()),
                           record.proof};
 }
 
@@ -313,30 +310,25 @@ Task<Outcome<Entry>> finish_sign_on(Call* call, SignOnFinishRequest request) {
         co_return iam::refuse(kSignOnRefused, "The provider has sent no code that can be used.");
     proto::Entity named;
     CO_TRY(iam::set_issuer(&named, record.issuer));
-    auto provider = co_await provider_named(call, named.name());
-    CO_TRY(provider);
-    if (provider->issuer() != record.issuer ||
-        provider->sign_in().client_id() != record.flow.client_id) {
+    CO_TRY_ASSIGN(auto provider, co_await provider_named(call, named.name()));
+    if (provider.issuer() != record.issuer ||
+        provider.sign_in().client_id() != record.flow.client_id) {
         co_return iam::refuse(kSignOnExpired, "The provider was changed meanwhile. Try again.");
     }
     const Asking asking(call->site->sign_ons);
     CO_TRY(asking.check());
-    auto endpoints = co_await discover(call, provider->issuer());
-    CO_TRY(endpoints);
-    auto tokens = co_await exchange_code(call, &*provider, &*endpoints, &record.flow,
-                                         std::move(request.code));
-    CO_TRY(tokens);
-    auto token = co_await verify_tokens(call, &*provider, &record.flow, &*tokens);
-    CO_TRY(token);
-    call->vouched_for = iam::person_of(*token);
-    auto has_all_claims = co_await ask_userinfo(call, endpoints->userinfo, tokens->access, &*token);
-    CO_TRY(has_all_claims);
-    auto pair = co_await assume_first_role(call, &*provider, &*token, *has_all_claims);
-    CO_TRY(pair);
-    auto claim = co_await call->visit->authenticator().verify_secret(
-        pair->access_key_id, pair->secret_access_key, iam::session_token(pair->secret_access_key));
-    CO_TRY(claim);
-    auto entry = co_await begin_session(call, std::move(*claim), KeyIs::kOfSession);
+    CO_TRY_ASSIGN(auto endpoints, co_await discover(call, provider.issuer()));
+    CO_TRY_ASSIGN(auto tokens, co_await exchange_code(call, &provider, &endpoints, &record.flow,
+                                                      std::move(request.code)));
+    CO_TRY_ASSIGN(auto token, co_await verify_tokens(call, &provider, &record.flow, &tokens));
+    call->vouched_for = iam::person_of(token);
+    CO_TRY_ASSIGN(auto has_all_claims,
+                  co_await ask_userinfo(call, endpoints.userinfo, tokens.access, &token));
+    CO_TRY_ASSIGN(auto pair, co_await assume_first_role(call, &provider, &token, has_all_claims));
+    CO_TRY_ASSIGN(auto claim, co_await call->visit->authenticator().verify_secret(
+                                  pair.access_key_id, pair.secret_access_key,
+                                  iam::session_token(pair.secret_access_key)));
+    auto entry = co_await begin_session(call, std::move(claim), KeyIs::kOfSession);
     co_return entry;
 }
 

@@ -73,9 +73,8 @@ class InflatingReader final : public objects::BodyReader {
         while (stream_.avail_out == kUnpackedPieceBytes) {
             co_await runtime::yield();
             if (stream_.avail_in == 0 && !is_read_) {
-                auto piece = co_await packed_->next();
-                CO_TRY(piece);
-                take(*piece);
+                CO_TRY_ASSIGN(auto piece, co_await packed_->next());
+                take(piece);
             }
             if (status_ == Z_STREAM_END && is_read_) co_return base::Buffer();
             if (status_ == Z_STREAM_END) status_ = inflateReset(&stream_);
@@ -128,8 +127,7 @@ Task<S3Result<FirstReading>> try_unpacking(std::unique_ptr<objects::BodyReader> 
 }
 
 Task<iam::Outcome<s3::Reply>> open_for_showing(Deputy* deputy, S3Request request) {
-    auto opened = co_await deputy->perform(request);
-    CO_TRY_ASSIGN(s3::Reply reply, opened);
+    CO_TRY_ASSIGN(s3::Reply reply, co_await deputy->perform(request));
     const Packing* const packing = packing_of(reply);
     disarm(reply, request.key);
     if (packing != nullptr) reply.header("Content-Encoding", std::string(packing->encoding));
@@ -139,18 +137,15 @@ Task<iam::Outcome<s3::Reply>> open_for_showing(Deputy* deputy, S3Request request
 }  // namespace
 
 Task<S3Result<SavedFile>> open_for_saving(Deputy* deputy, S3Request request) {
-    auto opened = co_await deputy->perform(request);
-    CO_TRY_ASSIGN(s3::Reply reply, opened);
+    CO_TRY_ASSIGN(s3::Reply reply, co_await deputy->perform(request));
     const Packing* const packing = packing_of(reply);
     if (packing == nullptr || is_named_as_packed(request.key))
         co_return SavedFile{std::move(reply)};
     FirstReading found;
     if (packing->is_deflated && reply.stream_length <= kMostUnpackedBytes) {
-        auto tried = co_await try_unpacking(std::move(reply.stream));
-        CO_TRY_ASSIGN(found, tried);
+        CO_TRY_ASSIGN(found, co_await try_unpacking(std::move(reply.stream)));
         request.headers.push_back({"if-match", header_in(reply, "etag")});
-        auto again = co_await deputy->perform(std::move(request));
-        CO_TRY_ASSIGN(reply, again);
+        CO_TRY_ASSIGN(reply, co_await deputy->perform(std::move(request)));
     }
     if (!found.is_whole || reply.stream == nullptr)
         co_return SavedFile{std::move(reply), std::string(found.is_packed ? packing->ending : "")};
@@ -174,8 +169,7 @@ Task<iam::Outcome<s3::Reply>> download_unpacked(Call* call) {
         auto shown = co_await open_for_showing(&deputy, std::move(request));
         co_return shown;
     }
-    auto opened = co_await open_for_saving(&deputy, std::move(request));
-    CO_TRY_ASSIGN(SavedFile saved, opened);
+    CO_TRY_ASSIGN(SavedFile saved, co_await open_for_saving(&deputy, std::move(request)));
     saved.reply.headers.clear();  // they are about the stored bytes
     disarm(saved.reply, key + saved.ending);
     co_return std::move(saved.reply);

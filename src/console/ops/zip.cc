@@ -33,11 +33,9 @@ class ZipCount {
 
     Task<Outcome<ZipEstimate>> run() {
         while (!selection_.is_done() && selection_.examined() < kMostKeysCounted) {
-            auto objects = co_await selection_.next(deputy_);
-            CO_TRY(objects);
-            for (ZipObject& object : *objects) {
-                auto added = co_await add(std::move(object));
-                CO_TRY(added);
+            CO_TRY_ASSIGN(auto objects, co_await selection_.next(deputy_));
+            for (ZipObject& object : objects) {
+                CO_TRY(co_await add(std::move(object)));
             }
             if (entries_ > kMostZipEntries || memory_ > kMostZipMemory) {
                 co_return iam::refuse(
@@ -135,11 +133,10 @@ Task<Outcome<ZipEstimate>> check_zip(Call* call, ZipRequest request) {
 Task<Outcome<s3::Reply>> download_zip(Call* call) {
     CO_TRY_ASSIGN(ZipRequest request, zip_request_in(*call->head));
     CO_TRY_ASSIGN(ZipSelection selection, ZipSelection::of(std::move(request)));
-    auto estimate = co_await estimate_zip(call, selection);
-    CO_TRY(estimate);
+    CO_TRY_ASSIGN(auto estimate, co_await estimate_zip(call, selection));
     s3::Reply reply;
     reply.header("Content-Type", "application/zip");
-    reply.header("Content-Disposition", attachment(estimate->file_name));
+    reply.header("Content-Disposition", attachment(estimate.file_name));
     reply.stream = std::make_unique<ZipStream>(Deputy(*call), std::move(selection),
                                                call->site->zip_memory.get());
     reply.stream_length = s3::kUnknownLength;

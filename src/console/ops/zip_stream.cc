@@ -55,12 +55,10 @@ Task<Result<base::Buffer>> ZipStream::next() {
 }
 
 Task<Outcome<>> ZipStream::advance() {
-    auto checked = co_await check_key();
-    CO_TRY(checked);
+    CO_TRY(co_await check_key());
     if (body_ != nullptr) {
-        auto piece = co_await body_->next();
-        CO_TRY(piece);
-        co_return add_data(std::move(*piece));
+        CO_TRY_ASSIGN(auto piece, co_await body_->next());
+        co_return add_data(std::move(piece));
     }
     if (next_object_ == objects_.size() && selection_.is_done()) {
         add_ending();
@@ -79,15 +77,13 @@ Task<Outcome<>> ZipStream::check_key() {
     const runtime::Time now = deputy_.context()->world->clock.now();
     if (body_ != nullptr && now - key_checked_ < kCheckKeyEvery) co_return Outcome<>{};
     key_checked_ = now;
-    auto refreshed = co_await deputy_.refresh();
-    CO_TRY(refreshed);
+    CO_TRY(co_await deputy_.refresh());
     co_return Outcome<>{};
 }
 
 Task<Outcome<>> ZipStream::take_next_object() {
     if (next_object_ == objects_.size()) {
-        auto more = co_await selection_.next(&deputy_);
-        CO_TRY_ASSIGN(objects_, more);
+        CO_TRY_ASSIGN(objects_, co_await selection_.next(&deputy_));
         next_object_ = 0;
         co_return Outcome<>{};
     }

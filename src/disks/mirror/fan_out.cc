@@ -45,8 +45,7 @@ Task<Result<void>> FanOut::run(Role role, Step step, std::optional<Code> shared)
             ledger_->demote(seats[i], result ? outcome.error() : result.error());
         }
     }
-    auto settled = co_await ledger_->settle();
-    CO_TRY(settled);
+    CO_TRY(co_await ledger_->settle());
     co_return answer;
 }
 
@@ -141,10 +140,10 @@ Task<Result<void>> FanOut::open_on(SeatPtr seat, Role role) {
     close_stale();
     for (const auto& file : open_files()) {
         if (file->role != role || file->path.empty()) continue;
-        auto opened = co_await seat->disk()->open(
-            file->path, file->is_writable ? Mode::kReadWrite : Mode::kRead);
-        CO_TRY(opened);
-        file->copies[seat->number] = {seat, std::move(*opened)};
+        CO_TRY_ASSIGN(auto opened,
+                      co_await seat->disk()->open(
+                          file->path, file->is_writable ? Mode::kReadWrite : Mode::kRead));
+        file->copies[seat->number] = {seat, std::move(opened)};
     }
     co_return Result<void>{};
 }

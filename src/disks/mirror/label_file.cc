@@ -116,12 +116,11 @@ proto::FileBirth birth_of(const runtime::Inode& inode) {
 }
 
 Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::string path) {
-    auto file = co_await disk->open(std::move(path), runtime::Disk::Mode::kRead);
-    CO_TRY(file);
-    const std::string first = co_await read_frame(file->get(), kLabelsAt, kLabelRoom);
+    CO_TRY_ASSIGN(auto file, co_await disk->open(std::move(path), runtime::Disk::Mode::kRead));
+    const std::string first = co_await read_frame(file.get(), kLabelsAt, kLabelRoom);
     auto label = decode_label(first);
     if (label || label.error().code == Code::kUnsupported) co_return label;
-    const std::string second = co_await read_frame(file->get(), kLabelsAt + kLabelRoom, kLabelRoom);
+    const std::string second = co_await read_frame(file.get(), kLabelsAt + kLabelRoom, kLabelRoom);
     co_return decode_label(second);
 }
 
@@ -137,14 +136,12 @@ Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
     block.resize(base::kBlock);
     std::string copy = encode_label(*label);
     copy.resize(kLabelRoom);
-    const auto written = co_await write_blocks(file->get(), 0, block + block + copy + copy);
-    CO_TRY(written);
+    CO_TRY(co_await write_blocks(file->get(), 0, block + block + copy + copy));
     co_return file;
 }
 
 Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label) {
-    const auto file = co_await prepare_label(disk, &label, Tally());
-    CO_TRY(file);
+    CO_TRY(co_await prepare_label(disk, &label, Tally()));
     auto done = co_await disk->rename(std::string(kLabelFile) + ".tmp", std::string(kLabelFile));
     if (done) done = co_await disk->sync_dir("");
     co_return done;

@@ -244,8 +244,7 @@ Task<Result<void>> Ledger::commit(Change how) {
         next.mutable_mirrors()->Assign(mirrors.begin(), mirrors.end());
         next.set_number(next.number() + 1);
         believed_.insert(mirrors.begin(), mirrors.end());
-        auto written = co_await write_to_all(next);
-        CO_TRY(written);
+        CO_TRY(co_await write_to_all(next));
     }
 }
 

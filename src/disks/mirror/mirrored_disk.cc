@@ -20,9 +20,8 @@ Role role_for(std::string_view path) {
 }
 
 Task<Result<void>> open_copy(SeatPtr seat, OpenCopies* open, runtime::Disk::Mode mode) {
-    auto opened = co_await seat->disk()->open(open->path, mode);
-    CO_TRY(opened);
-    open->copies[seat->number] = {seat, std::move(*opened)};
+    CO_TRY_ASSIGN(auto opened, co_await seat->disk()->open(open->path, mode));
+    open->copies[seat->number] = {seat, std::move(opened)};
     co_return Result<void>{};
 }
 
@@ -142,8 +141,7 @@ Task<Result<void>> MirroredDisk::rename(std::string from, std::string to) {
 
 Task<Result<void>> MirroredDisk::make_dir(std::string path) {
     if (reach_of(path) == Reach::kStore) {
-        auto made = co_await make_store_dir(path);
-        CO_TRY(made);
+        CO_TRY(co_await make_store_dir(path));
         while (reach_of(path) == Reach::kStore) path = parent_of(path);
     }
     const Role role = role_for(path);

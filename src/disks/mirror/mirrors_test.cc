@@ -199,10 +199,9 @@ TEST(Mirrors, LogsThatAreDamagedAtDifferentPlacesRepairEachOther) {
 
 Task<Result<void>> expect_no_findings(DiskSet* set) {
     for (int pass = 0; pass < 5; ++pass) {
-        const auto found = co_await set->scrub();
-        CO_TRY(found);
-        EXPECT_EQ(found->repaired, std::set<std::string>());
-        EXPECT_EQ(found->unrepaired, std::set<std::string>());
+        CO_TRY_ASSIGN(const auto found, co_await set->scrub());
+        EXPECT_EQ(found.repaired, std::set<std::string>());
+        EXPECT_EQ(found.unrepaired, std::set<std::string>());
     }
     co_return Result<void>{};
 }

@@ -61,8 +61,7 @@ Task<Result<void>> write(SetScene* scene) { return scene->work(); }
 
 Task<Result<void>> add_a_mirror(SetScene* scene) {
     const auto number = static_cast<std::uint32_t>(scene->set->members().size() + 1);
-    auto added = co_await scene->add(number);
-    CO_TRY(added);
+    CO_TRY(co_await scene->add(number));
     scene->set->avoid({scene->member(1).id});
     co_return co_await scene->work();
 }

@@ -37,9 +37,8 @@ Task<Blamed<Standing>> standing_of(SeatPtr seat) {
     standing.seat = seat;
     standing.tally = co_await read_tally(seat->label.get());
     for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-        const auto tree = co_await list_tree(seat, reach);
-        CO_TRY(tree);
-        for (const std::string& path : tree->files) {
+        CO_TRY_ASSIGN(const auto tree, co_await list_tree(seat, reach));
+        for (const std::string& path : tree.files) {
             if (is_within(path, "meta/log") && is_log_file(path)) {
                 standing.has_log = true;
                 standing.newest_log_file = path;
@@ -106,11 +105,10 @@ bool is_as_tallied(const Tally& tally, const std::string& path, std::uint64_t su
 // A failure must not be ignored: whatever the first mirror lacks is afterwards removed from all
 // disks.
 Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
-    auto has = co_await list_tree(mirror, Reach::kAll);
-    CO_TRY(has);
+    CO_TRY_ASSIGN(auto has, co_await list_tree(mirror, Reach::kAll));
     std::erase(disks, mirror);
     for (const SeatPtr& seat : disks) {
-        const auto others = co_await identity_sums(seat, has->files);
+        const auto others = co_await identity_sums(seat, has.files);
         for (const auto& [path, sum] : others) {
             if (!is_as_tallied(tally, path, sum)) continue;
             // The power may have failed between a rename and the write of the `Tally`.
@@ -126,7 +124,7 @@ Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const 
             auto copied = co_await replace_copy(what);
             if (!copied && copied.error().seat == seat) continue;
             CO_TRY(copied);
-            has->files.insert(path);
+            has.files.insert(path);
             LOG_WARN("disks",
                      "{}/{} is missing: it is restored from {}. Unless the node has crashed, check "
                      "the disk",
@@ -221,8 +219,7 @@ Task<Blamed<>> Resync::level_once(bool is_thorough) {
         done = co_await write_tally(mirrors.front()->label.get(), tally);
         CO_TRY(blame(mirrors.front(), done));
     }
-    auto restored = co_await restore_identity(mirrors.front(), ledger_->seats(), tally, &is_over_);
-    CO_TRY(restored);
+    CO_TRY(co_await restore_identity(mirrors.front(), ledger_->seats(), tally, &is_over_));
     if (mirrors.size() == 1)
         co_await mend_identity(mirrors.front(), ledger_->seats(), tally, &is_over_);
     auto levelled = co_await level_tree(mirrors, Reach::kAll, is_thorough);
@@ -239,11 +236,9 @@ Task<Blamed<>> Resync::level_once(bool is_thorough) {
 Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) {
     std::vector<Tree> trees;
     for (const SeatPtr& seat : mirrors) {
-        auto tree = co_await list_tree(seat, reach);
-        CO_TRY(tree);
-        trees.push_back(std::move(*tree));
-        auto made = co_await make_dirs_on(seat, trees.front().dirs);
-        CO_TRY(made);
+        CO_TRY_ASSIGN(auto tree, co_await list_tree(seat, reach));
+        trees.push_back(std::move(tree));
+        CO_TRY(co_await make_dirs_on(seat, trees.front().dirs));
     }
     Tree wanted = trees.front();
     std::erase_if(wanted.files, is_part);
@@ -263,12 +258,10 @@ Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) 
         }
         const bool agree = co_await copies_agree(mirrors, path, most, &is_over_);
         if (agree) continue;
-        auto mended = co_await mend(mirrors, path, false);
-        CO_TRY(mended);
+        CO_TRY(co_await mend(mirrors, path, false));
     }
     for (std::size_t i = 0; i < mirrors.size(); ++i) {
-        auto pruned = co_await prune_tree(mirrors[i], trees[i], wanted);
-        CO_TRY(pruned);
+        CO_TRY(co_await prune_tree(mirrors[i], trees[i], wanted));
     }
     co_return Blamed<>{};
 }
@@ -373,8 +366,7 @@ Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, s
     if (!is_new) {
         const std::set<std::uint64_t> chunks = std::exchange(entry->second, {});
         if (chunks.empty()) co_return 0;
-        auto patched = co_await patch_copy(what, chunks);
-        CO_TRY(patched);
+        CO_TRY(co_await patch_copy(what, chunks));
         co_return chunks.size() * kChunkBytes;
     }
     const bool agree = co_await copies_agree(mirrors, path, UINT64_MAX, &is_over_);
@@ -405,16 +397,13 @@ Task<Blamed<std::uint64_t>> Resync::catch_up(SeatPtr seat, Reach reach, bool is_
     // Of all of them, because one may have lost a file.
     Tree wanted;
     for (const SeatPtr& mirror : mirrors) {
-        auto tree = co_await list_tree(mirror, reach);
-        CO_TRY(tree);
-        wanted.dirs.merge(tree->dirs);
-        wanted.files.merge(tree->files);
+        CO_TRY_ASSIGN(auto tree, co_await list_tree(mirror, reach));
+        wanted.dirs.merge(tree.dirs);
+        wanted.files.merge(tree.files);
     }
-    auto has = co_await list_tree(seat, reach);
-    CO_TRY(has);
-    auto done = co_await make_dirs_on(seat, wanted.dirs);
-    CO_TRY(done);
-    std::erase_if(seat->copied, [&](const auto& file) { return !has->files.contains(file.first); });
+    CO_TRY_ASSIGN(auto has, co_await list_tree(seat, reach));
+    CO_TRY(co_await make_dirs_on(seat, wanted.dirs));
+    std::erase_if(seat->copied, [&](const auto& file) { return !has.files.contains(file.first); });
     std::uint64_t bytes = 0;
     for (const std::string& path : wanted.files) {
         auto copied = co_await catch_up_file(mirrors, seat, path);
@@ -423,8 +412,7 @@ Task<Blamed<std::uint64_t>> Resync::catch_up(SeatPtr seat, Reach reach, bool is_
         if (!copied) seat->copied.erase(path);
         bytes += copied.value_or(0);
     }
-    done = co_await prune_tree(seat, std::move(*has), std::move(wanted));
-    CO_TRY(done);
+    CO_TRY(co_await prune_tree(seat, std::move(has), std::move(wanted)));
     const auto is_current = [](const SeatPtr& one) {
         return one->role == Role::kMirror && one->works();
     };
@@ -433,8 +421,7 @@ Task<Blamed<std::uint64_t>> Resync::catch_up(SeatPtr seat, Reach reach, bool is_
 }
 
 Task<Blamed<>> Resync::take_role(SeatPtr seat, Role role) {
-    const auto caught = co_await catch_up(seat, reach_for(role), true);
-    CO_TRY(caught);
+    CO_TRY(co_await catch_up(seat, reach_for(role), true));
     auto done = co_await fan_->open_on(seat, role);
     if (done && role == Role::kMirror) {
         done = co_await write_tally(seat->label.get(), fan_->tally());
@@ -449,8 +436,7 @@ Task<Result<void>> Resync::promote(SeatPtr seat) {
     const Role before = seat->role;
     const Role role = before == Role::kNone ? Role::kIdentity : Role::kMirror;
     // no start may trust it as a mirror while it is half copied
-    auto settled = co_await ledger_->settle();
-    CO_TRY(settled);
+    CO_TRY(co_await ledger_->settle());
     Blamed<> done;
     for (int pass = 0; pass < kMostPasses; ++pass) {
         const auto bytes = co_await catch_up(seat, reach_for(role), false);
@@ -523,15 +509,14 @@ Task<Result<void>> Resync::scrub(ScrubFindings* found) {
 }
 
 Task<Blamed<>> Resync::copy_store(SeatPtr from, SeatPtr to) {
-    auto tree = co_await list_tree(from, Reach::kStore);
-    CO_TRY(tree);
-    if (!tree->dirs.empty()) tree->dirs.insert("meta");
-    auto done = co_await make_dirs_on(to, tree->dirs);
-    for (const std::string& path : tree->files) {
+    CO_TRY_ASSIGN(auto tree, co_await list_tree(from, Reach::kStore));
+    if (!tree.dirs.empty()) tree.dirs.insert("meta");
+    auto done = co_await make_dirs_on(to, tree.dirs);
+    for (const std::string& path : tree.files) {
         const Copying what{from, to, path, &is_over_, is_kept_for_people(path)};
         if (done) done = co_await replace_copy(what);
     }
-    if (done) done = co_await prune_tree(to, Tree(), std::move(*tree));
+    if (done) done = co_await prune_tree(to, Tree(), std::move(tree));
     co_return done;
 }
 

@@ -22,10 +22,9 @@ constexpr std::size_t kMostNamesInTree = 100'000;  // against a loop of symbolic
 Task<Result<std::string>> read_chunk(File* file, std::uint64_t chunk, std::uint64_t size) {
     const std::uint64_t offset = chunk * kChunkBytes;
     std::string bytes(std::min(kChunkBytes, size - std::min(size, offset)), '\0');
-    auto read =
-        co_await wal::read_patiently(file, offset, std::as_writable_bytes(std::span(bytes)));
-    CO_TRY(read);
-    bytes.resize(*read);
+    CO_TRY_ASSIGN(auto read, co_await wal::read_patiently(
+                                 file, offset, std::as_writable_bytes(std::span(bytes))));
+    bytes.resize(read);
     co_return bytes;
 }
 
@@ -53,8 +52,7 @@ Task<Result<void>> write_differences(File* file, std::uint64_t offset, std::stri
         if (at == begin) continue;
         std::vector<base::Bytes> pieces{
             base::as_bytes(std::string_view(wanted).substr(begin, at - begin))};
-        auto written = co_await file->write(offset + begin, std::move(pieces));
-        CO_TRY(written);
+        CO_TRY(co_await file->write(offset + begin, std::move(pieces)));
     }
     co_return Result<void>{};
 }
@@ -169,9 +167,8 @@ Task<Blamed<>> prune_tree(SeatPtr seat, Tree has, Tree keeps) {
 }
 
 Task<Blamed<>> wipe_tree(SeatPtr seat, Reach reach) {
-    auto tree = co_await list_tree(seat, reach);
-    CO_TRY(tree);
-    co_return co_await prune_tree(seat, std::move(*tree), Tree());
+    CO_TRY_ASSIGN(auto tree, co_await list_tree(seat, reach));
+    co_return co_await prune_tree(seat, std::move(tree), Tree());
 }
 
 Task<std::uint64_t> size_on(SeatPtr seat, std::string path) {
@@ -222,11 +219,10 @@ Task<Blamed<>> patch_copy(Copying what, std::set<std::uint64_t> chunks) {
 
 Task<Result<void>> replace_content(SeatPtr seat, std::string path, std::string_view content) {
     const std::string part = path + std::string(kPartSuffix);
-    auto file = co_await seat->disk()->open(part, Disk::Mode::kCreate);
-    CO_TRY(file);
-    const auto written = co_await overwrite(file->get(), content);
+    CO_TRY_ASSIGN(auto file, co_await seat->disk()->open(part, Disk::Mode::kCreate));
+    const auto written = co_await overwrite(file.get(), content);
     Result<void> done = written.transform([](bool) {});
-    if (done) done = co_await (*file)->sync();
+    if (done) done = co_await file->sync();
     if (done) done = co_await drop_file(seat->disk(), std::move(path), part);
     if (!done) (void)co_await seat->disk()->remove(part);
     co_return done;
@@ -235,8 +231,7 @@ Task<Result<void>> replace_content(SeatPtr seat, std::string path, std::string_v
 Task<Result<bool>> patch_content(SeatPtr seat, std::string path, std::string_view content) {
     auto file = co_await seat->disk()->open(path, Disk::Mode::kReadWrite);
     if (file) co_return co_await overwrite(file->get(), content);
-    auto made = co_await replace_content(seat, std::move(path), content);
-    CO_TRY(made);
+    CO_TRY(co_await replace_content(seat, std::move(path), content));
     co_return true;
 }
 

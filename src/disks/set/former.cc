@@ -25,13 +25,11 @@ Task<Result<std::string>> free_aside_folder(runtime::Disk* disk) {
 
 // hamster.format stays, because a disk without a label is identified by it. Returns the folder.
 Task<Result<std::string>> move_history_aside(runtime::Disk* disk) {
-    const auto names = co_await disk->list("");
-    CO_TRY(names);
-    auto chosen = co_await free_aside_folder(disk);
-    CO_TRY_ASSIGN(const std::string folder, chosen);
+    CO_TRY_ASSIGN(const auto names, co_await disk->list(""));
+    CO_TRY_ASSIGN(const std::string folder, co_await free_aside_folder(disk));
     auto done = co_await disk->make_dir(folder);
     if (done) done = co_await disk->sync_dir("");
-    for (const std::string& name : *names) {
+    for (const std::string& name : names) {
         if (name != "meta" && name != "checkpoints" && !name.starts_with("cluster.secret"))
             continue;
         if (done) done = co_await disk->rename(name, path_in(folder, name));
@@ -74,12 +72,11 @@ bool may_have_other_history(const proto::DiskLabel& label, const proto::SetRecor
 
 Task<Result<void>> keep_other_history(Sight sight) {
     if (!std::ranges::contains(sight.names, "meta")) co_return Result<void>{};
-    const auto folder = co_await move_history_aside(&sight.drive->disk());
-    CO_TRY(folder);
+    CO_TRY_ASSIGN(const auto folder, co_await move_history_aside(&sight.drive->disk()));
     LOG_WARN("disks",
              "{} had other metadata than the node has now. It is kept there in {}/, with the "
              "cluster secret. `hamster history` lists what only it has",
-             sight.path, *folder);
+             sight.path, folder);
     co_return Result<void>{};
 }
 

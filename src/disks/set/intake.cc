@@ -90,9 +90,8 @@ Task<Result<void>> check_new_store(Search* search, const SetOptions* options,
                            [](const Sight& one) { return parent_of(one.path); }) == 1;
     std::vector<Place> places = place_of_fast_dir(*options);
     for (const Sight& sight : sights) {
-        const auto device = co_await search->device_of(sight.path);
-        CO_TRY(device);
-        const Place place{sight.path, *device};
+        CO_TRY_ASSIGN(const auto device, co_await search->device_of(sight.path));
+        const Place place{sight.path, device};
         CO_TRY(check_place(place, places,
                            options->allows_same_device || (&sight == &first && stands_apart)));
         places.push_back(place);
@@ -125,15 +124,13 @@ Task<SetRecord> first_record(SetParts* set, std::vector<std::shared_ptr<runtime:
 Task<Result<void>> label_lone_disk(SetParts* set) {
     if (set->ledger.has_labels()) co_return Result<void>{};
     const SeatPtr seat = set->disk.store();
-    auto locked = co_await lock_drive(seat->drive);
-    CO_TRY(locked);
+    CO_TRY(co_await lock_drive(seat->drive));
     SetRecord record = co_await first_record(set, std::vector(1, seat->drive));
     record.set_number(1);
-    auto labelled = co_await open_seat(seat->drive, record.disks(0), record);
-    CO_TRY(labelled);
-    seat->key = (*labelled)->key;
-    seat->label = std::move((*labelled)->label);
-    seat->birth = (*labelled)->birth;
+    CO_TRY_ASSIGN(auto labelled, co_await open_seat(seat->drive, record.disks(0), record));
+    seat->key = labelled->key;
+    seat->label = std::move(labelled->label);
+    seat->birth = labelled->birth;
     seat->drive->guard(set->options.hang_limit);
     set->ledger.resume(std::move(record));
     co_return co_await set->resync.renew_tally();
@@ -145,8 +142,7 @@ Task<Result<std::shared_ptr<runtime::Drive>>> claim(SetParts* set, Sight sight) 
         sight = co_await set->search.look_at(sight.path, true);
         if (!is_vacant(sight, false)) co_return refuse_path(sight.path, why_no_disk(sight, {}));
     }
-    auto locked = co_await lock_drive(sight.drive);
-    CO_TRY(locked);
+    CO_TRY(co_await lock_drive(sight.drive));
     const std::string before = sight.content();
     auto names = co_await sight.drive->disk().list("");
     CO_TRY_ASSIGN(sight.names, names);
@@ -166,9 +162,8 @@ Task<Result<void>> check_fast_dir(SetParts* set, Sight sight) {
             "it belongs to the node of which this one is a copy. Name an empty directory");
     }
     if (!is_vacant(sight, true)) co_return fail(Code::kInvalid, why_no_disk(sight, record));
-    const auto device = co_await set->search.device_of(sight.path);
-    CO_TRY(device);
-    if (is_known && device->is_system && !record.fast().is_system()) {
+    CO_TRY_ASSIGN(const auto device, co_await set->search.device_of(sight.path));
+    if (is_known && device.is_system && !record.fast().is_system()) {
         co_return fail(
             Code::kInvalid,
             "it is empty, and lies on the device of the system now. Is its disk mounted?");
@@ -204,8 +199,7 @@ Result<void> check_not_unmounted(const SetOptions& options, const Sight& sight) 
 
 Task<Result<void>> check_disks_of_new_node(runtime::Drives* drives, SetOptions options) {
     Search search(drives, &options, true);
-    auto surveyed = co_await search.survey(std::nullopt);
-    CO_TRY_ASSIGN(Survey found, surveyed);
+    CO_TRY_ASSIGN(Survey found, co_await search.survey(std::nullopt));
     found.sights.resize(options.paths.size());
     if (found.record || std::ranges::contains(found.sights.front().names, "hamster.format"))
         co_return Result<void>{};
@@ -219,9 +213,8 @@ Task<Result<void>> found_set(SetParts* set, std::vector<Sight> sights) {
     CO_TRY(done);
     std::vector<std::shared_ptr<runtime::Drive>> drives;
     for (const Sight& sight : sights) {
-        auto drive = co_await claim(set, sight);
-        CO_TRY(drive);
-        drives.push_back(std::move(*drive));
+        CO_TRY_ASSIGN(auto drive, co_await claim(set, sight));
+        drives.push_back(std::move(drive));
     }
     SetRecord record = co_await first_record(set, drives);
     for (Entry& entry : *record.mutable_disks()) entry.set_is_new(true);
@@ -242,8 +235,7 @@ Task<Result<void>> take_back(SetParts* set, Sight sight, Entry entry) {
     if (set->working(entry.key())) co_return Result<void>{};
     // The disk may have been rolled back meanwhile, so it must not get a record that still lists it
     // as a mirror.
-    auto settled = co_await set->ledger.settle();
-    CO_TRY(settled);
+    CO_TRY(co_await set->ledger.settle());
     auto locked = co_await lock_drive(sight.drive);
     if (!locked && locked.error().code == Code::kConflict) {
         locked.error().context = "it hangs: a write has not ended, and keeps it locked";
@@ -268,12 +260,11 @@ Task<Result<void>> check_new_disk(SetParts* set, NewDisk disk, Sight sight) {
     if (!was_removed && !is_vacant(sight, disk.may_create))
         co_return refuse_path(disk.path, why_no_disk(sight, record));
     if (record.disks_size() >= kMostDisksInSet) co_return too_many_disks();
-    const auto device = co_await set->search.device_of(disk.path);
-    CO_TRY(device);
+    CO_TRY_ASSIGN(const auto device, co_await set->search.device_of(disk.path));
     std::vector<Place> places = place_of_fast_dir(set->options);
     for (const SeatPtr& seat : set->ledger.seats())
         places.push_back({seat->drive->path(), seat->drive->device()});
-    co_return check_place({disk.path, *device}, places, disk.allows_same_device);
+    co_return check_place({disk.path, device}, places, disk.allows_same_device);
 }
 
 Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {
@@ -286,14 +277,12 @@ Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {
                 Code::kAlreadyExists,
                 fmt::format("{} has disk d{}, which is in use already", disk.path, entry.number()));
         }
-        auto back = co_await take_back(set, sight, entry);
-        CO_TRY(back);
+        CO_TRY(co_await take_back(set, sight, entry));
         co_return entry.key();
     }
     auto done = co_await check_new_disk(set, disk, sight);
     CO_TRY(done);
-    const auto drive = co_await claim(set, sight);
-    CO_TRY(drive);
+    CO_TRY_ASSIGN(const auto drive, co_await claim(set, sight));
     if (sight.label && may_have_other_history(*sight.label, ledger.record()))
         done = co_await keep_other_history(sight);
     if (done) done = co_await label_lone_disk(set);
@@ -303,8 +292,8 @@ Task<Result<std::string>> add_disk(SetParts* set, NewDisk disk) {
     entry.set_number(std::max(ledger.record().last_number(), disk.after_number) + 1);
     if (!disk.replaces.is_zero()) entry.set_replaces(std::string(disk.replaces.view()));
     entry.set_is_new(true);
-    describe(**drive, &entry);
-    auto seat = co_await open_seat(*drive, entry, ledger.record());
+    describe(*drive, &entry);
+    auto seat = co_await open_seat(drive, entry, ledger.record());
     if (!seat) co_return fail(seat.error(), disk.path);
     Ledger::Change how = [&](SetRecord* record) {
         *record->add_disks() = entry;
@@ -323,25 +312,23 @@ Task<Result<void>> attach_fast_dir(SetParts* set) {
     const Sight sight = co_await set->search.look_at(set->options.fast_dir);
     auto done = co_await check_fast_dir(set, sight);
     CO_TRY(done);
-    const auto drive = co_await claim(set, sight);
-    CO_TRY(drive);
+    CO_TRY_ASSIGN(const auto drive, co_await claim(set, sight));
     done = co_await label_lone_disk(set);
     CO_TRY(done);
     Entry entry;
     entry.set_key(set->ledger.record().set_id());
-    describe(**drive, &entry);
+    describe(*drive, &entry);
     std::optional<SetRecord> fresh;
     if (!sight.is_of(set->ledger.record())) fresh = set->ledger.record();
-    auto seat = co_await open_seat(*drive, entry, fresh);
-    CO_TRY(seat);
-    done = co_await write_tally((*seat)->label.get(), Tally());  // does it take a write?
+    CO_TRY_ASSIGN(auto seat, co_await open_seat(drive, entry, fresh));
+    done = co_await write_tally(seat->label.get(), Tally());  // does it take a write?
     if (!done && done.error().code != Code::kNoSpace) co_return done;
     Ledger::Change how = [&entry](SetRecord* record) { *record->mutable_fast() = entry; };
     done = co_await set->ledger.change(std::move(how));
     // During a recovery its old record must go on showing that the store is of the era before.
-    if (done && !set->ledger.record().may_be_stale()) (void)co_await label_fast_dir(set, *seat);
+    if (done && !set->ledger.record().may_be_stale()) (void)co_await label_fast_dir(set, seat);
     if (done && fresh) done = co_await set->resync.scrub();  // a checkpoint may be needed now
-    if (done) set->fast = *seat;
+    if (done) set->fast = seat;
     co_return done;
 }
 

@@ -93,8 +93,7 @@ Task<Result<SeatPtr>> open_seat(std::shared_ptr<runtime::Drive> drive, Entry ent
         proto::DiskLabel label;
         label.set_key(entry.key());
         *label.mutable_record() = std::move(*fresh);
-        auto made = co_await create_label(&drive->disk(), std::move(label));
-        CO_TRY(made);
+        CO_TRY(co_await create_label(&drive->disk(), std::move(label)));
     }
     auto file =
         co_await drive->disk().open(std::string(kLabelFile), runtime::Disk::Mode::kReadWrite);
@@ -121,15 +120,15 @@ Task<Result<SeatPtr>> seat_again(Sight sight, Entry entry, proto::SetRecord reco
     std::optional<proto::SetRecord> fresh;
     bool has_other_history = true;
     if (sight.label) {
-        const auto now = co_await read_label(&sight.drive->disk(), std::string(kLabelFile));
-        CO_TRY(now);
-        if (is_later(now->record(), record)) {
+        CO_TRY_ASSIGN(const auto now,
+                      co_await read_label(&sight.drive->disk(), std::string(kLabelFile)));
+        if (is_later(now.record(), record)) {
             co_return fail(
                 Code::kConflict,
                 fmt::format("another process has used {} meanwhile: start this node again",
                             sight.path));
         }
-        has_other_history = may_have_other_history(*now, record);
+        has_other_history = may_have_other_history(now, record);
     } else {
         fresh = record;
     }

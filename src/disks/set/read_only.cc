@@ -15,11 +15,10 @@ namespace {
 
 Task<Result<void>> try_a_write(runtime::Disk* disk) {
     const std::string path = std::string(kLabelFile) + ".tmp";  // every release ignores this name
-    auto file = co_await disk->open(path, runtime::Disk::Mode::kCreate);
-    CO_TRY(file);
+    CO_TRY_ASSIGN(auto file, co_await disk->open(path, runtime::Disk::Mode::kCreate));
     const base::Buffer block = base::Buffer::copy_of(base::as_bytes(std::string(base::kBlock, 0)));
     std::vector<base::Bytes> pieces{block.bytes()};
-    auto written = co_await (*file)->write_durable(0, std::move(pieces));
+    auto written = co_await file->write_durable(0, std::move(pieces));
     (void)co_await disk->remove(path);
     co_return written;
 }
@@ -37,35 +36,30 @@ Task<bool> refuses_writes(runtime::Drive* drive) {
 // The `Tally` is written last, because it makes the copy valid.
 Task<Blamed<>> clone_mirror(Standing from, SeatPtr to, bool accepts_loss) {
     const bool is_over = false;
-    auto done = co_await Resync::wipe_mirror(to);
-    CO_TRY(done);
+    CO_TRY(co_await Resync::wipe_mirror(to));
     for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-        auto wanted = co_await list_tree(from.seat, reach);
-        CO_TRY(wanted);
-        auto has = co_await list_tree(to, reach);
-        CO_TRY(has);
-        for (const std::string& dir : wanted->dirs) {
+        CO_TRY_ASSIGN(auto wanted, co_await list_tree(from.seat, reach));
+        CO_TRY_ASSIGN(auto has, co_await list_tree(to, reach));
+        for (const std::string& dir : wanted.dirs) {
             auto made = co_await to->disk()->make_dir(dir);
             CO_TRY(blame(to, made));
         }
-        for (const std::string& path : has->files) {
+        for (const std::string& path : has.files) {
             // The target may have the last intact copy of a secret.
             const auto sum = from.tally.sums.find(sum_of(path));
             const auto own = co_await runtime::read_file(to->disk(), path, kMostSmallFileBytes);
             if (own && sum != from.tally.sums.end() && sum->second == sum_of(*own)) {
-                wanted->files.erase(path);
-            } else if (!wanted->files.contains(path)) {
+                wanted.files.erase(path);
+            } else if (!wanted.files.contains(path)) {
                 (void)co_await to->disk()->remove(path);
             }
         }
-        for (const std::string& path : wanted->files) {
+        for (const std::string& path : wanted.files) {
             // Zeros in place of the log's last group could pass for a write that never happened.
             const Copying what{from.seat, to, path, &is_over, accepts_loss || !is_log_file(path)};
-            done = co_await replace_copy(what);
-            CO_TRY(done);
+            CO_TRY(co_await replace_copy(what));
         }
-        done = co_await prune_tree(to, Tree(), std::move(*wanted));
-        CO_TRY(done);
+        CO_TRY(co_await prune_tree(to, Tree(), std::move(wanted)));
     }
     auto counted = co_await write_tally(to->label.get(), from.tally);
     co_return blame(to, counted);

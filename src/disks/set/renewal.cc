@@ -20,18 +20,17 @@ Task<Result<void>> renew_label_file(SeatPtr seat) {
     runtime::Disk* const disk = seat->disk();
     const std::string name(kLabelFile);
     const std::string temporary = name + ".tmp";
-    auto label = co_await read_label(disk, name);
-    CO_TRY(label);
+    CO_TRY_ASSIGN(auto label, co_await read_label(disk, name));
     const Tally tally = co_await read_tally(seat->label.get());
     if (tally.count == 0 && seat->role == Role::kMirror)
         co_return fail(Code::kIo, "its tally cannot be read");
-    auto file = co_await prepare_label(disk, &*label, tally);
+    auto file = co_await prepare_label(disk, &label, tally);
     if (!file) (void)co_await disk->remove(temporary);
     CO_TRY(file);
     auto done = co_await disk->rename(temporary, name);
     CO_TRY(done);
     seat->label = std::move(*file);
-    seat->birth = label->birth();
+    seat->birth = label.birth();
     done = co_await disk->sync_dir("");
     // A power cut could bring back the old file, without the records that follow.
     if (!done) seat->drive->cut_off("its label cannot be written: " + done.error().context);

@@ -333,8 +333,7 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     if (!found.node.is_zero()) set->node = found.node;
     Numbers returned;
     if (!has_run) returned = co_await returned_mirrors(found.sights, newest);
-    auto present = co_await seat_labelled(set, found.sights, has_run, returned);
-    CO_TRY(present);
+    CO_TRY_ASSIGN(auto present, co_await seat_labelled(set, found.sights, has_run, returned));
     // Half of the disks suffice for a record of this process: had another process started since, it
     // would have left its record on at least one of them.
     const Numbers there = numbers_of(ledger.seats());
@@ -357,7 +356,7 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
     if (are_too_few || !returned.empty()) done = co_await accept_what_is_left(set);
     if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&ledger);
     if (done)
-        done = co_await write_to_enough(set, std::move(*present), found.has_moved, is_recovery);
+        done = co_await write_to_enough(set, std::move(present), found.has_moved, is_recovery);
     const std::string store = ledger.record().store_key();
     const bool lacks_store = !set->working(store) && store != newest.set_id();
     if (done) done = co_await set->resync.level_mirrors(lacks_store);
@@ -376,8 +375,7 @@ Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest)
 Task<Result<void>> start_set(SetParts* set) {
     std::optional<SetRecord> newest;
     if (set->ledger.has_labels()) newest = set->ledger.record();
-    auto surveyed = co_await set->search.survey(newest, set->ledger.seats());
-    CO_TRY_ASSIGN(Survey found, surveyed);
+    CO_TRY_ASSIGN(Survey found, co_await set->search.survey(newest, set->ledger.seats()));
     if (found.record && (!newest || is_later(*found.record, *newest))) newest = found.record;
     if (newest) co_return co_await start_labelled(set, std::move(found), std::move(*newest));
     found.sights.resize(set->options.paths.size());

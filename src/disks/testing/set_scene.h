@@ -76,15 +76,13 @@ struct SetScene {
     }
 
     Task<Result<void>> open() {
-        auto opened = co_await DiskSet::open(&machine.world(), &machine.drives(), options);
-        CO_TRY_ASSIGN(set, opened);
+        CO_TRY_ASSIGN(set, co_await DiskSet::open(&machine.world(), &machine.drives(), options));
         auto format = co_await runtime::read_file(disk(), "hamster.format", 4096);
         if (!format) {
             const auto node = machine.world().random.id<base::NodeId>();
             std::string text = fmt::format("title\nformat: {}\nnode: {}\n", level, node.hex());
             text += fmt::format("checksum: {:016x}\n", base::xxh3_64(base::as_bytes(text)));
-            auto made = co_await runtime::write_file(disk(), "hamster.format", text);
-            CO_TRY(made);
+            CO_TRY(co_await runtime::write_file(disk(), "hamster.format", text));
             set->set_node(node);
         }
         co_return co_await open_log();
@@ -92,8 +90,7 @@ struct SetScene {
     // Nothing that was acknowledged, or read at an earlier start, may be gone.
     Task<Result<void>> open_log() {
         const wal::Options small{.file_bytes = 6 * base::kBlock};
-        auto opened = co_await wal::Wal::open(set->world(), "meta/log", small, &metrics);
-        CO_TRY_ASSIGN(log, opened);
+        CO_TRY_ASSIGN(log, co_await wal::Wal::open(set->world(), "meta/log", small, &metrics));
         if (log->next() <= logged) co_return fail(Code::kCorrupt, "the log went back");
         logged = log->next() - 1;
         for (auto& [path, value] : files) {
@@ -107,18 +104,15 @@ struct SetScene {
     }
     Task<Result<void>> append(int count) {
         for (int i = 0; i < count; ++i) {
-            auto done = co_await log->append("entry");
-            CO_TRY_ASSIGN(logged, done);
-            auto dropped = co_await log->drop_before(logged);
-            CO_TRY(dropped);
+            CO_TRY_ASSIGN(logged, co_await log->append("entry"));
+            CO_TRY(co_await log->drop_before(logged));
         }
         co_return Result<void>{};
     }
     Task<Result<void>> rewrite(int count) {
         for (int i = 0; i < count; ++i) {
             for (auto& [path, value] : files) {
-                auto done = co_await runtime::write_file(disk(), path, std::to_string(value + 1));
-                CO_TRY(done);
+                CO_TRY(co_await runtime::write_file(disk(), path, std::to_string(value + 1)));
                 ++value;
             }
         }
@@ -143,8 +137,7 @@ struct SetScene {
     Task<Result<void>> reopen() {
         if (log) co_await log->stop();
         log.reset();
-        auto done = co_await set->reopen();
-        CO_TRY(done);
+        CO_TRY(co_await set->reopen());
         co_return co_await open_log();
     }
     Task<Result<Member>> add(std::uint32_t number) {

@@ -103,8 +103,7 @@ Task<Result<proto::ObjectLock>> Exporter::try_out(proto::FeedTarget* target,
 
 Task<Result<void>> Exporter::take_leave(proto::FeedTarget target, proto::FeedCursor cursor) {
     // So that this node has the record of the change.
-    const auto confirmed = co_await context_->metadata->view();
-    CO_TRY(confirmed);
+    CO_TRY(co_await context_->metadata->view());
     const Time deadline = context_->control->clock.now() + kLastFilePatience;
     GoesOn is_in_time = [this, deadline](std::uint64_t) {
         return context_->control->clock.now() < deadline;
@@ -123,8 +122,7 @@ Task<Result<void>> Exporter::move_cursor(std::uint64_t begun, std::uint64_t done
     move.set_done_to(done_to);
     move.set_error(std::move(error));
     // A refusal says that the export has a new cursor by now, for another destination.
-    const auto answer = co_await context_->metadata->propose(std::move(command));
-    CO_TRY(answer);
+    CO_TRY(co_await context_->metadata->propose(std::move(command)));
     co_return Result<void>();
 }
 
@@ -139,18 +137,15 @@ Task<Result<void>> Exporter::write_feed(proto::FeedTarget target, proto::FeedCur
         auto make = [&] {
             return next_feed_file(view, context_->cluster, done_to, destination->key());
         };
-        auto made = co_await runtime::run_blocking(&context_->control->pool, make,
-                                                   runtime::WorkKind::kComputes);
-        CO_TRY_ASSIGN(std::optional<SignedFile> file, made);
+        CO_TRY_ASSIGN(std::optional<SignedFile> file,
+                      co_await runtime::run_blocking(&context_->control->pool, make,
+                                                     runtime::WorkKind::kComputes));
         if (!file) break;
         done_to = file->last;
         const Time until = std::min(deadline, context_->control->clock.now() + kFilePatience);
-        const auto written =
-            co_await destination->write(std::move(file->name), std::move(file->bytes), until);
-        CO_TRY(written);
+        CO_TRY(co_await destination->write(std::move(file->name), std::move(file->bytes), until));
         counters_.files->add();
-        const auto moved = co_await move_cursor(cursor.begun(), done_to, "");
-        CO_TRY(moved);
+        CO_TRY(co_await move_cursor(cursor.begun(), done_to, ""));
     }
     co_return Result<void>();
 }

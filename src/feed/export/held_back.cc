@@ -61,8 +61,7 @@ Task<std::vector<proto::FeedRecord>> read_unsent(runtime::Disk* disk) {
 }
 
 Task<Result<void>> forget_unsent(runtime::Disk* disk) {
-    const auto removed = co_await disk->remove(kUnsentFile);
-    CO_TRY(removed);
+    CO_TRY(co_await disk->remove(kUnsentFile));
     co_return co_await disk->sync_dir("");
 }
 

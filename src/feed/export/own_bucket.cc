@@ -73,10 +73,9 @@ proto::Command command_to_export(const proto::Bucket& bucket, const s3client::Pu
 
 Task<s3client::Outcome<std::optional<proto::ObjectLock>>> lock_of_own_bucket(const Context* context,
                                                                              std::string bucket) {
-    auto access = co_await open_own_bucket(context, std::move(bucket));
-    CO_TRY(access);
-    if (!access->bucket.has_lock()) co_return std::nullopt;
-    co_return access->bucket.lock();
+    CO_TRY_ASSIGN(auto access, co_await open_own_bucket(context, std::move(bucket)));
+    if (!access.bucket.has_lock()) co_return std::nullopt;
+    co_return access.bucket.lock();
 }
 
 Task<s3client::Outcome<>> put_into_own_bucket(const Context* context, s3client::Put put) {
@@ -86,8 +85,8 @@ Task<s3client::Outcome<>> put_into_own_bucket(const Context* context, s3client::
                       .settings = context->s3,
                       .metrics = context->metrics,
                       .keys = context->key_ring};
-    auto opened = co_await open_own_bucket(context, put.bucket);
-    CO_TRY_ASSIGN(const s3::ops::BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const s3::ops::BucketAccess& access,
+                  co_await open_own_bucket(context, put.bucket));
     const auto encryption = co_await s3::ops::own_encryption(&parts, &access);
     if (!encryption) co_return as_store_says(encryption.error());
 

@@ -71,9 +71,7 @@ Task<Result<void>> StreamExport::write_batch(runtime::Micros patience, jobs::Job
         SignedFile file = co_await runtime::run_blocking(&context_->control->pool, make,
                                                          runtime::WorkKind::kComputes);
         const runtime::Time deadline = context_->control->clock.now() + patience;
-        const auto written =
-            co_await run->destination->write(file.name, std::move(file.bytes), deadline);
-        CO_TRY(written);
+        CO_TRY(co_await run->destination->write(file.name, std::move(file.bytes), deadline));
         run->records.note_written(file);
         counters_.files->add();
     }
@@ -104,8 +102,7 @@ Task<void> StreamExport::flush() {
 
 jobs::Step StreamExport::write_if_due(jobs::Job* job) {
     if (is_export_held_back(*context_)) co_return jobs::waits_for_outlet();
-    const auto followed = co_await follow_target();
-    CO_TRY(followed);
+    CO_TRY(co_await follow_target());
     if (!run_ || !has_records()) co_return jobs::Next::idle();
     runtime::Clock* const clock = &context_->control->clock;
     const bool presses = context_->node_stream->held_bytes() >= kFullAuditFileBytes;
@@ -114,8 +111,7 @@ jobs::Step StreamExport::write_if_due(jobs::Job* job) {
     }
     next_file_at_ = {};
     job->wait_for("");
-    const auto written = co_await write_batch(kFilePatience, job);
-    CO_TRY(written);
+    CO_TRY(co_await write_batch(kFilePatience, job));
     next_file_at_ =
         clock->now() + std::chrono::milliseconds(context_->options.node_stream_every_ms);
     job->report({});

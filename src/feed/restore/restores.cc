@@ -121,13 +121,13 @@ Task<Result<void>> Restores::step(const jobs::Job* job, proto::Restore restore) 
     std::unique_ptr<RestorePlanner>& planner = planners_[restore.id()];
     const RestoreLimits limits{.keys = context_->options.restore_step_keys};
     if (!planner) planner = std::make_unique<RestorePlanner>(moment_of(restore), limits);
-    auto planned = co_await plan_on_pool(planner.get(), restore.done_to(), restore.id());
-    CO_TRY_ASSIGN(const RestorePage page, std::move(planned));
+    CO_TRY_ASSIGN(const RestorePage page,
+                  co_await plan_on_pool(planner.get(), restore.done_to(), restore.id()));
     const bool reads_feed = page.done_to == restore.done_to() && !page.is_last;
     if (reads_feed || !job->goes_on()) co_return Result<void>{};
     proto::Command command = step_of(restore, page);
-    auto proposed = co_await context_->metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await context_->metadata->propose(std::move(command)));
     if (answer.status() == proto::Answer::OK) {
         count_progress(restore);
     } else if (answer.status() != proto::Answer::RESTORE_CHANGED) {  // that one is planned anew

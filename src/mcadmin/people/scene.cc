@@ -189,21 +189,18 @@ Outcome<> Scene::make(Entity* entity) const {
 }
 
 Answered run(Call* call, Form form, Plan plan) {
-    auto answer = co_await run_steps(call, std::move(plan));
-    CO_TRY(answer);
-    if (form == Form::kJson) co_return json_reply(*answer);
-    if (form == Form::kSealed) co_return co_await call->sealed_reply(json::serialize(*answer));
+    CO_TRY_ASSIGN(auto answer, co_await run_steps(call, std::move(plan)));
+    if (form == Form::kJson) co_return json_reply(answer);
+    if (form == Form::kSealed) co_return co_await call->sealed_reply(json::serialize(answer));
     s3::Reply reply;
     reply.status = form == Form::kNoContent ? 204 : 200;
     co_return reply;
 }
 
 Answered run_opened(Call* call, Form form, PlanWithBody plan) {
-    auto admitted = co_await run_steps(call, check_has_rights);
-    CO_TRY(admitted);
-    auto text = co_await call->open_body();
-    CO_TRY(text);
-    CO_TRY_ASSIGN(const json::object body, object_in(*text));
+    CO_TRY(co_await run_steps(call, check_has_rights));
+    CO_TRY_ASSIGN(auto text, co_await call->open_body());
+    CO_TRY_ASSIGN(const json::object body, object_in(text));
     Plan with_body = [&](Scene& scene) { return plan(scene, body); };
     co_return co_await run(call, form, std::move(with_body));
 }

@@ -119,8 +119,7 @@ boost::json::object info_of(const admin::NodeStatus& here, const admin::LeaderVi
 
 // Scripts wait until it succeeds: so it fails while clients would.
 Answered server_info(Call* call) {
-    auto asked = co_await call->ask(admin::get_status, admin::Nothing());
-    CO_TRY_ASSIGN(admin::Status status, asked);
+    CO_TRY_ASSIGN(admin::Status status, co_await call->ask(admin::get_status, admin::Nothing()));
     const admin::ClusterStatus cluster = std::move(status.cluster).value_or(admin::ClusterStatus());
     if (!status.here.ready || !cluster.view) {
         co_return iam::refuse(kUnavailable, "This node is not ready: " +
@@ -143,8 +142,7 @@ Answered control_service(Call* call) {
     if (call->param("action") != "restart") {
         co_return iam::refuse(iam::kNotImplemented, s3::advice_for_minio_path("admin/v3/service"));
     }
-    auto admitted = co_await call->admit(&admin::operation_of(admin::add_webhook));
-    CO_TRY(admitted);
+    CO_TRY(co_await call->admit(&admin::operation_of(admin::add_webhook)));
     LOG_WARN("mcadmin", "{}. For new flags or variables, use your service manager", kNotRestarted);
     boost::json::object answer{{"action", "restart"}, {"dryRun", true}};
     answer["results"].emplace_array().emplace_back(nullptr).emplace_object()["host"] =

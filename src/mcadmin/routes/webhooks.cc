@@ -83,8 +83,7 @@ Task<Outcome<bool>> has_webhook(const Call* call, std::string name) {
 
 Answered put_webhook(const Call* call, ConfigLine line) {
     CO_TRY_ASSIGN(admin::WebhookRequest request, webhook_request_in(line));
-    auto found = co_await has_webhook(call, request.name);
-    CO_TRY_ASSIGN(const bool exists, found);
+    CO_TRY_ASSIGN(const bool exists, co_await has_webhook(call, request.name));
     if (!exists && !request.url)
         co_return iam::refuse(kBadConfig, "A new webhook needs endpoint=URL.");
     if (!exists) request.dialect = "minio";
@@ -98,11 +97,9 @@ Answered put_webhook(const Call* call, ConfigLine line) {
 }
 
 Answered set_config(Call* call) {
-    auto admitted = co_await call->admit(&admin::operation_of(admin::add_webhook));
-    CO_TRY(admitted);
-    auto text = co_await call->open_body();
-    CO_TRY(text);
-    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_line(*text)));
+    CO_TRY(co_await call->admit(&admin::operation_of(admin::add_webhook)));
+    CO_TRY_ASSIGN(auto text, co_await call->open_body());
+    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_line(text)));
     auto reply = co_await put_webhook(call, line);
     // The same script may run on several machines at once.
     if (!reply && reply.error().code.name == kConflict.name)
@@ -111,11 +108,9 @@ Answered set_config(Call* call) {
 }
 
 Answered reset_config(Call* call) {
-    auto admitted = co_await call->admit(&admin::operation_of(admin::remove_webhook));
-    CO_TRY(admitted);
-    auto text = co_await call->open_body();
-    CO_TRY(text);
-    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(*text)));
+    CO_TRY(co_await call->admit(&admin::operation_of(admin::remove_webhook)));
+    CO_TRY_ASSIGN(auto text, co_await call->open_body());
+    CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(text)));
     if (!line.values.empty()) {
         auto reply = co_await put_webhook(call, line);
         co_return reply;
@@ -137,12 +132,11 @@ Answered reset_config(Call* call) {
 Answered get_config(Call* call) {
     CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(call->param("key"))));
     if (!line.values.empty()) co_return iam::refuse(kBadConfig, "Name one webhook, and no keys.");
-    auto listed = co_await call->ask(admin::list_webhooks, admin::Nothing());
-    CO_TRY(listed);
+    CO_TRY_ASSIGN(auto listed, co_await call->ask(admin::list_webhooks, admin::Nothing()));
     // In MinIO, the target without a name is always there.
     std::string unnamed = fmt::format("{} enable=off endpoint=\n", kWebhookSubsystem);
     std::string text;
-    for (const admin::WebhookInfo& webhook : listed->webhooks) {
+    for (const admin::WebhookInfo& webhook : listed.webhooks) {
         const admin::TargetStatus& one = webhook.status;
         if (one.name == kUnnamedTarget) {
             unnamed = fmt::format("{} endpoint={}\n", kWebhookSubsystem, one.url);

@@ -77,9 +77,7 @@ runtime::Task<Result<bool>> read_census(runtime::BlockingPool* pool, CensusReadi
                                         std::function<bool()> go_on) {
     while (!reading->is_done()) {
         auto work = [reading] { return reading->read_page(); };
-        const auto read =
-            co_await runtime::run_blocking(pool, work, runtime::WorkKind::kBackground);
-        CO_TRY(read);
+        CO_TRY(co_await runtime::run_blocking(pool, work, runtime::WorkKind::kBackground));
         if (!go_on()) co_return false;
     }
     co_return true;

@@ -50,8 +50,7 @@ std::uint64_t add_frame(std::uint64_t total, std::string_view frame) {
 Task<Result<void>> check_not_cut(runtime::File* file, std::uint64_t size) {
     constexpr std::size_t kAround = kFrameHeadBytes + kFrameSumBytes;
     std::vector<std::byte> tail(std::min(size, kMaxEndFrameBytes));
-    auto read = co_await wal::read_patiently(file, size - tail.size(), tail);
-    CO_TRY(read);
+    CO_TRY(co_await wal::read_patiently(file, size - tail.size(), tail));
     for (std::string_view rest = base::as_text(tail); rest.size() >= kAround;
          rest.remove_prefix(1)) {
         const std::string_view payload = rest.substr(kFrameHeadBytes, rest.size() - kAround);
@@ -74,8 +73,7 @@ class FrameWriter {
     Task<Result<void>> add(FrameKind kind, std::string payload) {
         const std::string frame = make_frame(kind, payload, offset_);
         std::vector<base::Bytes> pieces{base::as_bytes(frame)};
-        auto written = co_await file_->write(offset_, std::move(pieces));
-        CO_TRY(written);
+        CO_TRY(co_await file_->write(offset_, std::move(pieces)));
         total_ = add_frame(total_, frame);
         offset_ += frame.size();
         unsynced_ += frame.size();
@@ -88,8 +86,7 @@ class FrameWriter {
         proto::CheckpointEnd end;
         end.set_rows(rows);
         end.set_checksum(total_);
-        auto ended = co_await add(FrameKind::kEnd, end.SerializeAsString());
-        CO_TRY(ended);
+        CO_TRY(co_await add(FrameKind::kEnd, end.SerializeAsString()));
         co_return co_await file_->sync();
     }
 
@@ -115,11 +112,9 @@ proto::CheckpointHead head_of(const CheckpointInfo& from) {
 Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, OutgoingSnapshot from,
                                 Pace pace) {
     FrameWriter out(file);
-    auto begun = co_await out.begin();
-    CO_TRY(begun);
+    CO_TRY(co_await out.begin());
     const CheckpointInfo info{from.at, from.members, from.stamp_ms, nullptr, from.date_offset_ms};
-    auto headed = co_await out.add(FrameKind::kHead, head_of(info).SerializeAsString());
-    CO_TRY(headed);
+    CO_TRY(co_await out.add(FrameKind::kHead, head_of(info).SerializeAsString()));
     PartReader reader(world, std::move(from), pace.is_over);
     std::uint64_t rows = 0;
     std::string after;
@@ -131,10 +126,8 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
         rows += static_cast<std::uint64_t>(part.rows_size());
         after = part.rows(part.rows_size() - 1).key();
         is_last = part.is_last();
-        auto added = co_await out.add(FrameKind::kRows, part.SerializeAsString());
-        CO_TRY(added);
-        auto paused = co_await pause_after(world, pace, since);
-        CO_TRY(paused);
+        CO_TRY(co_await out.add(FrameKind::kRows, part.SerializeAsString()));
+        CO_TRY(co_await pause_after(world, pace, since));
     }
     co_return co_await out.end(rows);
 }
@@ -159,8 +152,8 @@ Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time s
 
 Task<Result<void>> write_table_list(runtime::Disk* disk, std::string path, CheckpointInfo info) {
     {
-        auto opened = co_await disk->open(path, runtime::Disk::Mode::kCreate);
-        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file,
+                      co_await disk->open(path, runtime::Disk::Mode::kCreate));
         FrameWriter out(file.get());
         auto done = co_await file->truncate(0);  // a leftover
         if (done) done = co_await out.begin();
@@ -169,23 +162,20 @@ Task<Result<void>> write_table_list(runtime::Disk* disk, std::string path, Check
         if (done) done = co_await out.end(0);
         CO_TRY(done);
     }
-    auto read = co_await CheckpointReader::open(disk, path);
-    CO_TRY(read);
+    CO_TRY(co_await CheckpointReader::open(disk, path));
     co_return Result<void>{};
 }
 
 Task<Result<void>> write_checkpoint(runtime::World* world, std::string path, OutgoingSnapshot from,
                                     Pace pace) {
     {
-        auto opened = co_await world->disk.open(path, runtime::Disk::Mode::kCreate);
-        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file, opened);
+        CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file,
+                      co_await world->disk.open(path, runtime::Disk::Mode::kCreate));
         auto cleared = co_await file->truncate(0);  // a leftover
         CO_TRY(cleared);
-        auto written = co_await write_frames(world, file.get(), std::move(from), pace);
-        CO_TRY(written);
+        CO_TRY(co_await write_frames(world, file.get(), std::move(from), pace));
     }
-    auto verified = co_await verify_checkpoint(world, &world->disk, path, pace);
-    CO_TRY(verified);
+    CO_TRY(co_await verify_checkpoint(world, &world->disk, path, pace));
     co_return Result<void>{};
 }
 
@@ -195,13 +185,12 @@ std::unexpected<Error> CheckpointReader::damaged(std::string_view what) const {
 
 Task<Result<std::unique_ptr<CheckpointReader>>> CheckpointReader::open(runtime::Disk* disk,
                                                                        std::string path) {
-    auto opened = co_await disk->open(path, runtime::Disk::Mode::kRead);
-    CO_TRY_ASSIGN(std::unique_ptr<runtime::File> file, opened);
+    CO_TRY_ASSIGN(std::unique_ptr<runtime::File> file,
+                  co_await disk->open(path, runtime::Disk::Mode::kRead));
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     auto reader = std::unique_ptr<CheckpointReader>(
         new CheckpointReader(std::move(path), std::move(file), size));
-    auto read = co_await reader->read_head();
-    CO_TRY(read);
+    CO_TRY(co_await reader->read_head());
     auto whole = co_await check_not_cut(reader->file_.get(), size);
     if (const auto* tables = reader->info_.tables.get(); whole && tables != nullptr) {
         whole = co_await find_copies(disk, dir_of_checkpoint(reader->path_), tables);
@@ -212,14 +201,12 @@ Task<Result<std::unique_ptr<CheckpointReader>>> CheckpointReader::open(runtime::
 
 Task<Result<void>> CheckpointReader::read_head() {
     std::string magic(kCheckpointMagic.size(), '\0');
-    auto read = co_await wal::read_patiently(
+    CO_TRY(co_await wal::read_patiently(
         file_.get(), 0,
-        runtime::MutableBytes(reinterpret_cast<std::byte*>(magic.data()), magic.size()));
-    CO_TRY(read);
+        runtime::MutableBytes(reinterpret_cast<std::byte*>(magic.data()), magic.size())));
     if (magic != kCheckpointMagic) co_return damaged("no checkpoint of metadata");
     offset_ = magic.size();
-    auto framed = co_await read_frame();
-    CO_TRY_ASSIGN(const Frame frame, framed);
+    CO_TRY_ASSIGN(const Frame frame, co_await read_frame());
     proto::CheckpointHead head;
     if (frame.kind != static_cast<std::uint32_t>(FrameKind::kHead) ||
         !head.ParseFromString(frame.payload)) {
@@ -238,8 +225,7 @@ Task<Result<void>> CheckpointReader::read_head() {
 }
 
 Task<Result<void>> CheckpointReader::read_tables() {
-    auto framed = co_await read_frame();
-    CO_TRY_ASSIGN(const Frame frame, framed);
+    CO_TRY_ASSIGN(const Frame frame, co_await read_frame());
     auto list = std::make_shared<proto::TableList>();
     if (frame.kind != static_cast<std::uint32_t>(FrameKind::kTables) ||
         !list->ParseFromString(frame.payload) || (list->side() != 1 && list->side() != 2)) {
@@ -252,16 +238,16 @@ Task<Result<void>> CheckpointReader::read_tables() {
 Task<Result<CheckpointReader::Frame>> CheckpointReader::read_frame() {
     std::array<std::byte, kFrameHeadBytes> head{};
     if (offset_ + kFrameHeadBytes + kFrameSumBytes > size_) co_return damaged("it ends");
-    auto looked = co_await wal::read_patiently(file_.get(), offset_, runtime::MutableBytes(head));
-    CO_TRY(looked);
+    CO_TRY(co_await wal::read_patiently(file_.get(), offset_, runtime::MutableBytes(head)));
     const std::uint64_t length = base::load_le32(head.data());
     const std::uint64_t bytes = kFrameHeadBytes + length + kFrameSumBytes;
     if (length > kMaxFrameBytes || bytes > size_ - offset_) co_return damaged("damage");
     std::string frame(bytes, '\0');
-    auto read = co_await wal::read_patiently(
-        file_.get(), offset_,
-        runtime::MutableBytes(reinterpret_cast<std::byte*>(frame.data()), frame.size()));
-    CO_TRY_ASSIGN(const std::size_t got, read);
+    CO_TRY_ASSIGN(
+        const std::size_t got,
+        co_await wal::read_patiently(
+            file_.get(), offset_,
+            runtime::MutableBytes(reinterpret_cast<std::byte*>(frame.data()), frame.size())));
     const base::Bytes all = base::as_bytes(frame);
     const std::uint64_t sum = base::load_le64(all.last(kFrameSumBytes).data());
     if (got != bytes || sum != base::xxh3_64(all.first(kFrameHeadBytes + length), offset_)) {
@@ -273,8 +259,7 @@ Task<Result<CheckpointReader::Frame>> CheckpointReader::read_frame() {
 }
 
 Task<Result<SnapshotPart>> CheckpointReader::next() {
-    auto framed = co_await read_frame();
-    CO_TRY_ASSIGN(const Frame frame, framed);
+    CO_TRY_ASSIGN(const Frame frame, co_await read_frame());
     SnapshotPart part;
     const bool is_rows = frame.kind == static_cast<std::uint32_t>(FrameKind::kRows);
     if (!is_rows || !part.ParseFromString(frame.payload) || part.rows().empty() ||
@@ -283,16 +268,14 @@ Task<Result<SnapshotPart>> CheckpointReader::next() {
     }
     rows_ += static_cast<std::uint64_t>(part.rows_size());
     if (part.is_last()) {
-        auto ended = co_await read_end();
-        CO_TRY(ended);
+        CO_TRY(co_await read_end());
     }
     co_return part;
 }
 
 Task<Result<void>> CheckpointReader::read_end() {
     const std::uint64_t total = total_;
-    auto framed = co_await read_frame();
-    CO_TRY_ASSIGN(const Frame frame, framed);
+    CO_TRY_ASSIGN(const Frame frame, co_await read_frame());
     proto::CheckpointEnd end;
     const bool is_end = frame.kind == static_cast<std::uint32_t>(FrameKind::kEnd);
     if (!is_end || !end.ParseFromString(frame.payload) || end.rows() != rows_ ||
@@ -320,25 +303,22 @@ std::vector<std::string> copies_named_in(std::string_view file) {
 
 Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
                                                std::string path, Pace pace) {
-    auto opened = co_await CheckpointReader::open(disk, path);
-    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader,
+                  co_await CheckpointReader::open(disk, path));
     if (const SharedTableList list = reader->info().tables) {
         for (const proto::TableList::Table& table : list->tables()) {
             const std::string copy = dir_of_checkpoint(path) + copy_name(list->side(), table);
-            auto verified = co_await verify_copy(world, disk, copy, pace);
-            CO_TRY(verified);
+            CO_TRY(co_await verify_copy(world, disk, copy, pace));
         }
         co_return reader->info();
     }
     RowCheck check;
     for (bool is_last = false; !is_last;) {
         const runtime::Time since = world->clock.now();
-        auto part = co_await reader->next();
-        CO_TRY(part);
-        for (const SnapshotPart::Row& row : part->rows()) check.add(row.key(), row.value());
-        is_last = part->is_last();
-        auto paused = co_await pause_after(world, pace, since);
-        CO_TRY(paused);
+        CO_TRY_ASSIGN(auto part, co_await reader->next());
+        for (const SnapshotPart::Row& row : part.rows()) check.add(row.key(), row.value());
+        is_last = part.is_last();
+        CO_TRY(co_await pause_after(world, pace, since));
     }
     CO_TRY(check.verdict(path));
     co_return reader->info();

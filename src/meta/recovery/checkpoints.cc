@@ -205,10 +205,8 @@ Task<Result<void>> Checkpoints::make(Result<OutgoingSnapshot> from,
 
 Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<bool>* is_over) {
     Checkpoint made{dir() + "/" + checkpoint_name(from.at.index), from.at, from.stamp_ms, true};
-    auto there = co_await world_->disk.make_dir(dir());
-    CO_TRY(there);
-    auto known = co_await world_->disk.sync_dir("");
-    CO_TRY(known);
+    CO_TRY(co_await world_->disk.make_dir(dir()));
+    CO_TRY(co_await world_->disk.sync_dir(""));
     if (!has_room_for(0)) co_return fail(Code::kNoSpace, "the disk is nearly full");
     const std::string unfinished = dir() + "/" + std::string(kUnfinishedName);
     const Pace pace{is_over, kept_free(), kCheckpointRest};
@@ -227,10 +225,8 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
         co_return written;
     }
     co_await drop_damaged(pace);
-    auto renamed = co_await world_->disk.rename(unfinished, made.path);
-    CO_TRY(renamed);
-    auto synced = co_await world_->disk.sync_dir(dir());
-    CO_TRY(synced);
+    CO_TRY(co_await world_->disk.rename(unfinished, made.path));
+    CO_TRY(co_await world_->disk.sync_dir(dir()));
     since_ms_ = made.stamp_ms;
     std::erase_if(kept_, [&made](const Checkpoint& kept) { return kept.path == made.path; });
     std::erase_if(kept_, [&](const Checkpoint& kept) {
@@ -302,8 +298,7 @@ Task<Result<std::string>> Checkpoints::write_tables(OutgoingSnapshot from, CopyP
     const CheckpointInfo info{from.at, from.members, from.stamp_ms, made->tables,
                               from.date_offset_ms};
     const std::string unfinished = dir() + "/" + std::string(kUnfinishedName);
-    auto listed = co_await write_table_list(&world_->disk, unfinished, info);
-    CO_TRY(listed);
+    CO_TRY(co_await write_table_list(&world_->disk, unfinished, info));
     co_return fmt::format(": {} rows were read, {} of {} bytes were copied", copied->rows_read,
                           copied->bytes, kv::bytes_of(from.tables->set->tables));
 }

@@ -36,11 +36,10 @@ class HistoryReader {
     // Takes the first starting point from which the log can be read to its end, or else the one
     // that gets furthest.
     Task<Result<HistoryRows>> run() {
-        const auto origins = co_await starting_points();
-        CO_TRY(origins);
+        CO_TRY_ASSIGN(const auto origins, co_await starting_points());
         StartingPoint best;
         raft::Tail furthest;
-        for (const StartingPoint& origin : *origins) {
+        for (const StartingPoint& origin : origins) {
             auto rows = co_await build(origin);
             if (!rows && rows.error().code == Code::kCorrupt) continue;
             if (!rows || rows->is_complete) co_return rows;
@@ -68,9 +67,8 @@ class HistoryReader {
             origins.back().path = one.path;
             origins.back().at = one.at;
         }
-        const auto has_log = co_await raft::has_log_files(files_.disk, files_.dir);
-        CO_TRY(has_log);
-        is_empty_ = origins.empty() && !*has_log;
+        CO_TRY_ASSIGN(const auto has_log, co_await raft::has_log_files(files_.disk, files_.dir));
+        is_empty_ = origins.empty() && !has_log;
         origins.emplace_back();
         co_return origins;
     }
@@ -83,20 +81,20 @@ class HistoryReader {
     }
 
     Task<Result<void>> copy_file(std::string from, std::string to) {
-        const auto source = co_await files_.disk->open(from, runtime::Disk::Mode::kRead);
-        CO_TRY(source);
-        const auto target = co_await world_->disk.open(to, runtime::Disk::Mode::kCreate);
-        CO_TRY(target);
+        CO_TRY_ASSIGN(const auto source,
+                      co_await files_.disk->open(from, runtime::Disk::Mode::kRead));
+        CO_TRY_ASSIGN(const auto target,
+                      co_await world_->disk.open(to, runtime::Disk::Mode::kCreate));
         std::vector<std::byte> chunk(kHistoryChunkBytes);
         for (std::uint64_t offset = 0;;) {
             CO_TRY(check_may_go_on());
-            const auto read = co_await wal::read_patiently(source->get(), offset, chunk);
-            CO_TRY(read);
-            if (*read == 0) co_return Result<void>{};
-            std::vector<base::Bytes> pieces{base::Bytes(chunk).first(*read)};
-            auto written = co_await (*target)->write(offset, std::move(pieces));
-            offset += *read;
-            if (written && offset % kSyncEveryBytes == 0) written = co_await (*target)->sync();
+            CO_TRY_ASSIGN(const auto read,
+                          co_await wal::read_patiently(source.get(), offset, chunk));
+            if (read == 0) co_return Result<void>{};
+            std::vector<base::Bytes> pieces{base::Bytes(chunk).first(read)};
+            auto written = co_await target->write(offset, std::move(pieces));
+            offset += read;
+            if (written && offset % kSyncEveryBytes == 0) written = co_await target->sync();
             CO_TRY(written);
         }
     }
@@ -104,14 +102,11 @@ class HistoryReader {
     // RocksDB writes to a store that it opens, and the source may be read-only.
     Task<Result<std::string>> copy_store(std::string from) {
         const std::string to = scratch_ + "/store";
-        auto done = co_await world_->disk.make_dir(to);
-        CO_TRY(done);
-        const auto names = co_await files_.disk->list(from);
-        CO_TRY(names);
-        for (const std::string& name : *names) {
-            done = co_await copy_file(fmt::format("{}/{}", from, name),
-                                      fmt::format("{}/{}", to, name));
-            CO_TRY(done);
+        CO_TRY(co_await world_->disk.make_dir(to));
+        CO_TRY_ASSIGN(const auto names, co_await files_.disk->list(from));
+        for (const std::string& name : names) {
+            CO_TRY(co_await copy_file(fmt::format("{}/{}", from, name),
+                                      fmt::format("{}/{}", to, name)));
         }
         co_return "store";
     }
@@ -119,20 +114,16 @@ class HistoryReader {
     Task<Result<HistoryRows>> build(StartingPoint origin) {
         co_await remove_other_stores(&world_->disk, scratch_, "", "");
         CO_TRY(check_may_go_on());
-        const auto made = co_await world_->disk.make_dir(scratch_);
-        CO_TRY(made);
+        CO_TRY(co_await world_->disk.make_dir(scratch_));
         auto making = origin.kind == StartingPoint::Kind::kStore
                           ? copy_store(origin.path)
                           : make_store(world_, scratch_, options_, origin);
-        const auto name = co_await std::move(making);
-        CO_TRY(name);
-        auto store = co_await kv::open(world_, scratch_ + "/" + *name, options_.store);
+        CO_TRY_ASSIGN(const auto name, co_await std::move(making));
+        auto store = co_await kv::open(world_, scratch_ + "/" + name, options_.store);
         CO_TRY(store);
-        const auto verified = co_await verify_store(world_, store->get());
-        CO_TRY(verified);
-        const auto is_complete = co_await apply_log(store->get());
-        CO_TRY(is_complete);
-        co_return HistoryRows{std::move(*store), *is_complete || is_empty_};
+        CO_TRY(co_await verify_store(world_, store->get()));
+        CO_TRY_ASSIGN(const auto is_complete, co_await apply_log(store->get()));
+        co_return HistoryRows{std::move(*store), is_complete || is_empty_};
     }
 
     // Answers whether the log could be read to its end.

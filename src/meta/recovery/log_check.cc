@@ -37,27 +37,21 @@ Task<Result<std::vector<std::string>>> log_files_in(runtime::Disk* disk, std::st
 Task<Result<void>> move_log_files(runtime::Disk* disk, std::vector<std::string> names,
                                   std::string from, std::string to) {
     for (const std::string& name : names) {
-        auto renamed = co_await disk->rename(from + "/" + name, to + "/" + name);
-        CO_TRY(renamed);
-        auto arrived = co_await disk->sync_dir(to);
-        CO_TRY(arrived);
-        auto left = co_await disk->sync_dir(from);
-        CO_TRY(left);
+        CO_TRY(co_await disk->rename(from + "/" + name, to + "/" + name));
+        CO_TRY(co_await disk->sync_dir(to));
+        CO_TRY(co_await disk->sync_dir(from));
     }
     co_return Result<void>{};
 }
 
 // False: only one is left, which holds the end.
 Task<Result<bool>> set_oldest_aside(runtime::Disk* disk, std::string dir) {
-    auto names = co_await log_files_in(disk, dir + "/log");
-    CO_TRY(names);
-    if (names->size() < 2) co_return false;
-    auto made = co_await disk->make_dir(dir + std::string(kLogAside));
-    CO_TRY(made);
-    names->resize(1);
-    auto moved = co_await move_log_files(disk, std::move(*names), dir + "/log",
-                                         dir + std::string(kLogAside));
-    CO_TRY(moved);
+    CO_TRY_ASSIGN(auto names, co_await log_files_in(disk, dir + "/log"));
+    if (names.size() < 2) co_return false;
+    CO_TRY(co_await disk->make_dir(dir + std::string(kLogAside)));
+    names.resize(1);
+    CO_TRY(co_await move_log_files(disk, std::move(names), dir + "/log",
+                                   dir + std::string(kLogAside)));
     co_return true;
 }
 
@@ -99,8 +93,8 @@ Task<Result<raft::Tail>> look_at_log(runtime::World* control, std::string dir, G
     *is_open = false;
     std::optional<raft::Tail> base;
     if (origin->at.index.value > 0) base = origin->at;
-    auto opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, base);
-    CO_TRY_ASSIGN(const std::unique_ptr<raft::Log> log, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<raft::Log> log,
+                  co_await raft::Log::open(control, dir, wal_options_of(options), metrics, base));
     *is_open = true;
     const raft::Tail end{log->last_index(), log->last_term(), 0};
     auto judged = co_await judge_log(log.get(), origin, options.self);
@@ -113,11 +107,10 @@ Task<Result<raft::Tail>> look_at_log(runtime::World* control, std::string dir, G
 
 Task<Result<void>> put_log_back(runtime::Disk* disk, std::string dir) {
     const std::string aside = dir + std::string(kLogAside);
-    auto names = co_await log_files_in(disk, aside);
-    CO_TRY(names);
-    if (names->empty()) co_return Result<void>{};
-    std::ranges::reverse(*names);
-    auto moved = co_await move_log_files(disk, std::move(*names), aside, dir + "/log");
+    CO_TRY_ASSIGN(auto names, co_await log_files_in(disk, aside));
+    if (names.empty()) co_return Result<void>{};
+    std::ranges::reverse(names);
+    auto moved = co_await move_log_files(disk, std::move(names), aside, dir + "/log");
     co_return moved;
 }
 
@@ -138,9 +131,8 @@ Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string di
                                          GroupOptions options, StartingPoint origin,
                                          base::Metrics* metrics) {
     runtime::Disk* const disk = &control->disk;
-    auto names = co_await log_files_in(disk, dir + "/log");
-    CO_TRY(names);
-    if (names->empty()) co_return fail(Code::kCorrupt, "the log is missing");  // and not made here
+    CO_TRY_ASSIGN(auto names, co_await log_files_in(disk, dir + "/log"));
+    if (names.empty()) co_return fail(Code::kCorrupt, "the log is missing");  // and not made here
     std::optional<Error> damage;
     Result<raft::Tail> end;
     for (;;) {
@@ -152,8 +144,7 @@ Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string di
         Result<bool> moved = false;
         if (!is_open && code == Code::kCorrupt) moved = co_await set_oldest_aside(disk, dir);
         if (moved && *moved) continue;
-        auto back = co_await put_log_back(disk, dir);
-        CO_TRY(back);
+        CO_TRY(co_await put_log_back(disk, dir));
         if (code == Code::kPrecondition) co_return end;
         co_return std::unexpected(std::move(*damage));
     }
@@ -170,8 +161,7 @@ Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string di
 Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
                              base::NodeId self) {
     const std::string path = dir + "/vote";
-    auto loaded = co_await raft::load_vote(disk, path);
-    CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, loaded);
+    CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, co_await raft::load_vote(disk, path));
     const raft::Vote next = vote_behind(vote.value_or(raft::Vote{}), origin, self);
     auto stored = co_await raft::store_vote(disk, path, next);
     co_return stored;
@@ -185,8 +175,7 @@ Task<Result<void>> begin_log_after(runtime::World* control, std::string dir, Gro
     const bool is_full = !opened && opened.error().code == Code::kNoSpace;
     if (!is_full && (!opened || (*opened)->last_index() > at.index)) {
         if (opened) co_await (*opened)->stop();
-        auto kept = co_await raft::set_log_aside(&control->disk, dir);
-        CO_TRY(kept);
+        CO_TRY(co_await raft::set_log_aside(&control->disk, dir));
         opened = co_await raft::Log::open(control, dir, wal_options_of(options), metrics, at);
     }
     CO_TRY_ASSIGN(const std::unique_ptr<raft::Log> log, opened);

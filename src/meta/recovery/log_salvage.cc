@@ -65,16 +65,15 @@ Task<Result<void>> apply_salvaged(runtime::World* control, std::string dir, Grou
                                   StartingPoint origin, std::string store) {
     raft::Tail at = origin.rows_at.value_or(origin.at);
     if (at == origin.at) co_return Result<void>{};
-    auto opened = co_await kv::open(control, dir + "/" + store, options.store);
-    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows,
+                  co_await kv::open(control, dir + "/" + store, options.store));
     Staging staging(*rows, options.level);
     auto visit = follow_entries(&at, [&staging](const Entry& entry) -> Result<void> {
         TRY(apply_entry(staging, entry));
         return staging.write_if_large();
     });
-    auto read = co_await wal::salvage(&control->disk, dir + "/log", options.wal_file_bytes,
-                                      at.index.value, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await wal::salvage(&control->disk, dir + "/log", options.wal_file_bytes,
+                                 at.index.value, std::move(visit)));
     if (at != origin.at) {
         co_return fail(Code::kIo, "two reads of the log differ: check the disk, and try again");
     }

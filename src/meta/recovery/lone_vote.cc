@@ -48,8 +48,7 @@ Task<Result<void>> renew_lone_vote(runtime::World* control, std::string dir, Gro
     }
     if (last.value == 0) co_return std::unexpected(std::move(vote).error());
     const raft::Vote next{{last.value + kUnloggedTerms}, options.self};
-    auto stored = co_await raft::store_vote(&control->disk, path, next);
-    CO_TRY(stored);
+    CO_TRY(co_await raft::store_vote(&control->disk, path, next));
     LOG_ERROR("meta",
               "{} was damaged. This node votes alone, and has written it anew. Check the disk",
               path);

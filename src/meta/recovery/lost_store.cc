@@ -24,8 +24,8 @@ Task<Result<void>> apply_up_to_anchor(runtime::World* control, std::string store
     if (anchor.index <= has) co_return Result<void>{};
     const bool is_of_this_log = co_await goes_on_from(log, anchor);
     if (!is_of_this_log) co_return Result<void>{};
-    auto opened = co_await kv::open(control, std::move(store), options.store);
-    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows,
+                  co_await kv::open(control, std::move(store), options.store));
     Staging staging(*rows, options.level);
     auto visit = [&staging](const proto::Entry& entry) -> Result<void> {
         TRY(apply_entry(staging, entry));
@@ -39,12 +39,10 @@ Task<Result<void>> apply_up_to_anchor(runtime::World* control, std::string store
 
 Task<Result<void>> make_store_anew(runtime::World* control, std::string dir, GroupOptions options,
                                    raft::Log* log, StartingPoint origin, raft::Tail anchor) {
-    auto name = co_await make_store(control, dir, options, origin);
-    CO_TRY(name);
-    auto done = co_await apply_up_to_anchor(control, dir + "/" + *name, options, log,
-                                            origin.at.index, anchor);
-    CO_TRY(done);
-    const StoreDir place{*name, false};
+    CO_TRY_ASSIGN(auto name, co_await make_store(control, dir, options, origin));
+    CO_TRY(co_await apply_up_to_anchor(control, dir + "/" + name, options, log, origin.at.index,
+                                       anchor));
+    const StoreDir place{name, false};
     co_return co_await use_store(&control->disk, dir, place);
 }
 

@@ -75,10 +75,9 @@ Task<Result<void>> check_others_vote(raft::Log* log, LogIndex at, base::NodeId s
 Task<Result<GroupFiles>> open_without_store(runtime::World* control, std::string dir,
                                             GroupOptions options, base::Metrics* metrics,
                                             Error damage) {
-    auto files = co_await do_without_store(&control->disk, dir, options, damage);
-    CO_TRY(files);
-    const LogIndex at{files->state.index()};
-    auto opened = co_await open_log(control, dir, options, metrics, std::move(*files));
+    CO_TRY_ASSIGN(auto files, co_await do_without_store(&control->disk, dir, options, damage));
+    const LogIndex at{files.state.index()};
+    auto opened = co_await open_log(control, dir, options, metrics, std::move(files));
     CO_TRY(opened);
     auto others = co_await check_others_vote(opened->log.get(), at, options.self, damage);
     if (!others) {

@@ -33,8 +33,7 @@ Task<Result<void>> read_store(runtime::World* control, std::string dir, kv::Stor
     auto noted = co_await runtime::read_file(disk, path, 1);
     const bool is_suspect = noted || noted.error().code != Code::kNotFound;
     if (!is_suspect && store->disk_bytes() > kAlwaysReadBytes) co_return Result<void>{};
-    auto read = co_await verify_store(control, store);
-    CO_TRY(read);
+    CO_TRY(co_await verify_store(control, store));
     if (!is_suspect) co_return Result<void>{};
     auto removed = co_await disk->remove(path);
     co_return removed;
@@ -137,8 +136,7 @@ Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFi
                                                    files->log->last_index().value, at.value));
     }
     const raft::Tail end{files->log->last_index(), files->log->last_term(), 0};
-    auto ended = co_await check_end(&control->disk, end, options);
-    CO_TRY(ended);
+    CO_TRY(co_await check_end(&control->disk, end, options));
     auto read = co_await read_store(control, std::move(dir), files->store.get());
     if (read) co_return read;
     auto members = co_await members_at_log_end(files->log.get(), at, files->members);
@@ -194,8 +192,7 @@ Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions
                                base::iso8601(earlier_by(origin.stamp_ms, origin.date_offset_ms)))};
     }
     const Rescue rescue{damage.context, origin, chosen->is_complete, false};
-    auto done = co_await perform_rescue(control, dir, options, metrics, rescue);
-    CO_TRY(done);
+    CO_TRY(co_await perform_rescue(control, dir, options, metrics, rescue));
     tell_of_mending(rescue, dir);
     co_return Mended{true, {}};
 }
@@ -221,15 +218,13 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
                                                GroupOptions options, base::Metrics* metrics) {
     const bool can_mend = !options.checkpoints.dir.empty();
     if (can_mend) {
-        auto renewed = co_await renew_lone_vote(control, dir, options);
-        CO_TRY(renewed);
+        CO_TRY(co_await renew_lone_vote(control, dir, options));
     }
     std::optional<Error> damage;
     auto opened = co_await open_from_newest_state(control, dir, options, metrics, &damage);
     if (damage && are_vital(options.checkpoints)) {
-        auto replaced = co_await replace_lost_store(control, dir, options, metrics);
-        CO_TRY(replaced);
-        if (*replaced) co_return co_await open_files(control, dir, options, metrics);
+        CO_TRY_ASSIGN(auto replaced, co_await replace_lost_store(control, dir, options, metrics));
+        if (replaced) co_return co_await open_files(control, dir, options, metrics);
     }
     if (damage) opened = co_await open_without_store(control, dir, options, metrics, *damage);
     if (!can_mend || (opened && opened->damage)) co_return opened;
@@ -242,8 +237,7 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
     }
     if (!damage) damage = opened.error();
     if (damage->code != Code::kCorrupt && damage->code != Code::kIo) co_return opened;
-    auto tried = co_await mend(control, dir, options, metrics, *damage);
-    CO_TRY_ASSIGN(const Mended mended, tried);
+    CO_TRY_ASSIGN(const Mended mended, co_await mend(control, dir, options, metrics, *damage));
     if (!mended.is_done && !is_usable) {
         if (mended.what_is_left.empty()) co_return opened;
         co_return base::fail_with_advice(damage->code, Reason::kMetadataDamaged,

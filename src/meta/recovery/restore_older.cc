@@ -39,10 +39,8 @@ bool is_of_damage(const Error& error) {
 // From here on the store is authoritative, and the log must continue from it.
 Task<Result<void>> empty_log_behind(runtime::World* control, std::string dir, GroupOptions options,
                                     raft::Tail at, base::Metrics* metrics) {
-    auto begun = co_await begin_log_after(control, dir, options, at, metrics);
-    CO_TRY(begun);
-    auto read = co_await read_store_dir(&control->disk, dir);
-    CO_TRY_ASSIGN(StoreDir place, read);
+    CO_TRY(co_await begin_log_after(control, dir, options, at, metrics));
+    CO_TRY_ASSIGN(StoreDir place, co_await read_store_dir(&control->disk, dir));
     place.is_installed = false;
     auto placed = co_await write_store_dir(&control->disk, dir, std::move(place));
     co_return placed;
@@ -61,10 +59,10 @@ Task<Result<void>> consider_backup(runtime::World* control, std::string dir, Gro
     rescue->origin.is_backup = true;
     rescue->is_complete = goes_on.has_value();
     if (goes_on) co_return Result<void>{};
-    auto salvaged = co_await salvage_log(&control->disk, dir, options, rescue->origin);
-    CO_TRY(salvaged);
-    rescue->origin = std::move(salvaged->origin);
-    rescue->is_complete = salvaged->is_complete;
+    CO_TRY_ASSIGN(auto salvaged,
+                  co_await salvage_log(&control->disk, dir, options, rescue->origin));
+    rescue->origin = std::move(salvaged.origin);
+    rescue->is_complete = salvaged.is_complete;
     co_return Result<void>{};
 }
 
@@ -76,8 +74,7 @@ Task<Result<StartingPoint>> examine_or_replace(runtime::World* control, std::str
     if (!is_lost || !are_vital(options.checkpoints)) co_return examined;
     const bool others_vote = co_await anchors_other_voters(&control->disk, dir, options.self, {});
     if (!others_vote) co_return examined;
-    auto replaced = co_await replace_lost_store(control, dir, options, metrics);
-    CO_TRY(replaced);
+    CO_TRY(co_await replace_lost_store(control, dir, options, metrics));
     co_return co_await examine_store(control, dir, options);
 }
 
@@ -109,18 +106,17 @@ Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::st
         co_return choice;
     }
     // No older one gets further.
-    auto salvaged = co_await salvage_log(&control->disk, dir, options, choice.origin);
-    CO_TRY(salvaged);
-    choice.origin = std::move(salvaged->origin);
-    choice.is_complete = salvaged->is_complete;
+    CO_TRY_ASSIGN(auto salvaged, co_await salvage_log(&control->disk, dir, options, choice.origin));
+    choice.origin = std::move(salvaged.origin);
+    choice.is_complete = salvaged.is_complete;
     co_return choice;
 }
 
 Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                base::NodeId self) {
     if (!origin.members.is_lone_voter(self)) co_return true;  // it asks them before it votes
-    auto loaded = co_await raft::load_vote(disk, dir + "/vote");
-    CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, loaded);
+    CO_TRY_ASSIGN(const std::optional<raft::Vote> vote,
+                  co_await raft::load_vote(disk, dir + "/vote"));
     const auto anchor = co_await read_log_anchor(disk, dir);
     const auto is_other = [self](const base::NodeId& id) { return !id.is_zero() && id != self; };
     bool others_vote = vote && (is_other(vote->voted_for) || is_other(vote->only_peer));
@@ -142,10 +138,8 @@ Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, StartingPoi
 Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::string dir,
                                                 GroupOptions options, base::Metrics* metrics,
                                                 runtime::Disk* disk, std::string backup) {
-    auto ended = co_await finish_interrupted_rescue(control, dir, options, metrics);
-    CO_TRY(ended);
-    auto vote = co_await renew_lone_vote(control, dir, options);
-    CO_TRY(vote);
+    CO_TRY(co_await finish_interrupted_rescue(control, dir, options, metrics));
+    CO_TRY(co_await renew_lone_vote(control, dir, options));
     auto examined = co_await examine_or_replace(control, dir, options, metrics);
     if (!examined && !is_of_damage(examined.error())) {
         co_return std::unexpected(std::move(examined).error());
@@ -162,15 +156,14 @@ Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::st
     Rescue rescue{examined ? choice.damage : examined.error().context, choice.origin,
                   choice.is_complete, false};
     if (!backup.empty()) {
-        auto read = co_await examine_checkpoint(control, disk, std::move(backup));
-        CO_TRY_ASSIGN(StartingPoint origin, read);
-        auto done = co_await consider_backup(control, dir, options, std::move(origin), &rescue);
-        CO_TRY(done);
+        CO_TRY_ASSIGN(StartingPoint origin,
+                      co_await examine_checkpoint(control, disk, std::move(backup)));
+        CO_TRY(co_await consider_backup(control, dir, options, std::move(origin), &rescue));
     }
     if (rescue.is_complete) co_return std::optional(std::move(rescue));
     if (rescue.origin.at.index.value == 0) co_return nothing_left(std::move(rescue.damage));
-    auto alone = co_await check_alone(&control->disk, dir, rescue.origin, options.self);
-    CO_TRY_ASSIGN(rescue.knows_voters, alone);
+    CO_TRY_ASSIGN(rescue.knows_voters,
+                  co_await check_alone(&control->disk, dir, rescue.origin, options.self));
     co_return std::optional(std::move(rescue));
 }
 
@@ -190,23 +183,18 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
         auto task = options.level < kRecordsRecoveriesFrom
                         ? note_rescue(disk, dir, origin.stamp_ms)
                         : write_verdict(control, dir, state_of(rescue), rescue.newest_ms);
-        auto noted = co_await std::move(task);
-        CO_TRY(noted);
+        CO_TRY(co_await std::move(task));
     }
     StoreDir place;
     if (origin.kind == StartingPoint::Kind::kStore) {
-        auto read = co_await read_store_dir(disk, dir);
-        CO_TRY_ASSIGN(place, read);
+        CO_TRY_ASSIGN(place, co_await read_store_dir(disk, dir));
     } else {
-        auto made = co_await make_store(control, dir, options, origin);
-        CO_TRY_ASSIGN(place.store, made);
+        CO_TRY_ASSIGN(place.store, co_await make_store(control, dir, options, origin));
     }
-    auto applied = co_await apply_salvaged(control, dir, options, origin, place.store);
-    CO_TRY(applied);
+    CO_TRY(co_await apply_salvaged(control, dir, options, origin, place.store));
     const bool keeps_log = rescue.is_complete && !origin.rows_at;
     if (!keeps_log) {
-        auto voted = co_await vote_anew(disk, dir, origin, options.self);
-        CO_TRY(voted);
+        CO_TRY(co_await vote_anew(disk, dir, origin, options.self));
         place.is_installed = true;  // there is no way back: finish_interrupted_rescue()
     }
     auto used = co_await use_store(disk, dir, std::move(place));
@@ -217,8 +205,7 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
 
 Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::string dir,
                                              GroupOptions options, base::Metrics* metrics) {
-    auto back = co_await put_log_back(&control->disk, dir);
-    CO_TRY(back);
+    CO_TRY(co_await put_log_back(&control->disk, dir));
     auto place = co_await read_store_dir(&control->disk, dir);
     if (!place || !place->is_installed) co_return Result<void>{};
     auto store = co_await examine_store(control, dir, options);

@@ -89,26 +89,21 @@ Task<Result<std::vector<Entry>>> read_given_up(runtime::Disk* disk, std::string 
 // It is committed by this node alone.
 Task<Result<void>> append_verdict(runtime::Disk* disk, std::string dir, GroupFiles* files,
                                   base::NodeId self, proto::Recovery recovery) {
-    auto more = co_await read_given_up(disk, std::move(dir), files);
-    CO_TRY(more);
+    CO_TRY_ASSIGN(auto more, co_await read_given_up(disk, std::move(dir), files));
     std::erase_if(
-        *more, [&recovery](const Entry& entry) { return entry.index() > recovery.state_index(); });
-    auto written = co_await files->log->write(std::nullopt, &*more);
-    CO_TRY(written);
+        more, [&recovery](const Entry& entry) { return entry.index() > recovery.state_index(); });
+    CO_TRY(co_await files->log->write(std::nullopt, &more));
     const std::uint64_t has = std::max(files->state.index(), files->log->last_index().value);
     if (files->damage || has < recovery.state_index()) {
         co_return base::fail_with_advice(Code::kCorrupt, Reason::kRecoveryInterrupted,
                                          "`hamster recover` was interrupted");
     }
-    auto standing = co_await read_standing(files);
-    CO_TRY(standing);
-    recovery.set_node(standing->nodes[self].name());
-    auto term = co_await files->log->begin_term(self);
-    CO_TRY(term);
+    CO_TRY_ASSIGN(auto standing, co_await read_standing(files));
+    recovery.set_node(standing.nodes[self].name());
+    CO_TRY(co_await files->log->begin_term(self));
     proto::Membership verdict = raft::to_proto(raft::Members{{self}, {}});
     *verdict.mutable_recovery() = std::move(recovery);
-    auto appended = co_await files->log->append(Entry::CONFIGURATION, verdict.SerializeAsString());
-    CO_TRY(appended);
+    CO_TRY(co_await files->log->append(Entry::CONFIGURATION, verdict.SerializeAsString()));
     co_return Result<void>{};
 }
 
@@ -148,8 +143,7 @@ Result<NodeRows> nodes_in_tables(kv::PlacedTables tables, base::ClusterId cluste
 
 Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string dir,
                                            GroupOptions options, base::Metrics* metrics) {
-    auto opened = co_await open_files(control, dir, options, metrics);
-    CO_TRY_ASSIGN(GroupFiles files, opened);
+    CO_TRY_ASSIGN(GroupFiles files, co_await open_files(control, dir, options, metrics));
     auto standing = co_await read_standing(&files);
     auto more = co_await read_given_up(&control->disk, dir, &files);
     co_await files.log->stop();
@@ -159,9 +153,8 @@ Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string 
         note(*standing, entry);
         standing->last = {{entry.index()}, {entry.term()}, 0};
     }
-    auto in_doubt = co_await is_noted_in_doubt(&control->disk, dir);
-    CO_TRY(in_doubt);
-    standing->is_in_doubt = *in_doubt;
+    CO_TRY_ASSIGN(auto in_doubt, co_await is_noted_in_doubt(&control->disk, dir));
+    standing->is_in_doubt = in_doubt;
     const raft::Vote& vote = files.log->vote();
     standing->has_lost_log = files.log->last_term() < vote.rejoin && vote.only_peer.is_zero();
     co_return standing;
@@ -169,27 +162,25 @@ Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string 
 
 Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
                                            base::ClusterId cluster) {
-    auto opened = co_await CheckpointReader::open(disk, path);
-    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader,
+                  co_await CheckpointReader::open(disk, path));
     if (const SharedTableList list = reader->info().tables) {
         co_return nodes_in_tables(placed_copies(disk, dir_of_checkpoint(path), *list), cluster);
     }
     NodeRows nodes;
     for (bool is_last = false; !is_last;) {
-        auto part = co_await reader->next();
-        CO_TRY(part);
-        for (const proto::SnapshotPart::Row& row : part->rows()) {
+        CO_TRY_ASSIGN(auto part, co_await reader->next());
+        for (const proto::SnapshotPart::Row& row : part.rows()) {
             CO_TRY(note_row(row, cluster, &nodes));
         }
-        is_last = part->is_last();
+        is_last = part.is_last();
     }
     co_return nodes;
 }
 
 Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastState state,
                                  std::uint64_t newest_ms) {
-    auto noted = co_await note_rescue(&control->disk, dir, state.stamp_ms);
-    CO_TRY(noted);
+    CO_TRY(co_await note_rescue(&control->disk, dir, state.stamp_ms));
     proto::Recovery recovery;
     recovery.set_id(control->random.next());
     recovery.set_at_ms(
@@ -235,8 +226,7 @@ Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir
 }
 
 Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir) {
-    auto removed = co_await disk->remove(dir + std::string(kVerdictFile));
-    CO_TRY(removed);
+    CO_TRY(co_await disk->remove(dir + std::string(kVerdictFile)));
     auto synced = co_await disk->sync_dir(dir);
     co_return synced;
 }

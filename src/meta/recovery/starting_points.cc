@@ -26,12 +26,10 @@ Result<void> check_belongs(const kv::Store& store, const GroupOptions& options) 
 Task<Result<std::string>> store_copies(runtime::World* control, std::string dir,
                                        GroupOptions options, StartingPoint origin,
                                        SharedTableList list) {
-    auto name = co_await free_store_name(&control->disk, dir);
-    CO_TRY(name);
-    const std::string path = dir + "/" + *name;
-    auto restored =
-        co_await restore_copies(control, origin.disk, dir_of_checkpoint(origin.path), list, path);
-    CO_TRY(restored);
+    CO_TRY_ASSIGN(auto name, co_await free_store_name(&control->disk, dir));
+    const std::string path = dir + "/" + name;
+    CO_TRY(
+        co_await restore_copies(control, origin.disk, dir_of_checkpoint(origin.path), list, path));
     auto store = co_await kv::open(control, path, options.store);
     CO_TRY(store);
     CO_TRY_ASSIGN(const proto::Applied state, applied(**store));
@@ -40,14 +38,14 @@ Task<Result<std::string>> store_copies(runtime::World* control, std::string dir,
         co_return fail(Code::kCorrupt, origin.path + " does not hold what it says");
     }
     CO_TRY(check_belongs(**store, options));
-    co_return *name;
+    co_return name;
 }
 
 // Answers the name of the new store.
 Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string dir,
                                            GroupOptions options, StartingPoint origin) {
-    auto opened = co_await CheckpointReader::open(origin.disk, origin.path);
-    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader,
+                  co_await CheckpointReader::open(origin.disk, origin.path));
     if (reader->info().tables) {
         co_return co_await store_copies(control, dir, options, origin, reader->info().tables);
     }
@@ -57,32 +55,27 @@ Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string 
     first.set_term(at.term.value);
     first.set_chain(at.chain);
     *first.mutable_members() = reader->info().members;
-    auto begun = co_await IncomingSnapshot::begin(control, dir, options.store, std::move(first));
-    CO_TRY_ASSIGN(const std::unique_ptr<IncomingSnapshot> incoming, begun);
+    CO_TRY_ASSIGN(const std::unique_ptr<IncomingSnapshot> incoming,
+                  co_await IncomingSnapshot::begin(control, dir, options.store, std::move(first)));
     while (!incoming->is_complete()) {
-        auto part = co_await reader->next();
-        CO_TRY(part);
+        CO_TRY_ASSIGN(auto part, co_await reader->next());
         const std::uint64_t rows =
-            part->rows_before() + static_cast<std::uint64_t>(part->rows_size());
-        auto taken = co_await incoming->take(std::move(*part));
-        CO_TRY(taken);
-        if (taken->rows() != rows) co_return fail(Code::kCorrupt, "a checkpoint lacks rows");
+            part.rows_before() + static_cast<std::uint64_t>(part.rows_size());
+        CO_TRY_ASSIGN(auto taken, co_await incoming->take(std::move(part)));
+        if (taken.rows() != rows) co_return fail(Code::kCorrupt, "a checkpoint lacks rows");
     }
-    auto finished = co_await incoming->finish();
-    CO_TRY(finished);
+    CO_TRY(co_await incoming->finish());
     CO_TRY(check_belongs(incoming->store(), options));
     co_return incoming->name();
 }
 
 Task<Result<std::string>> make_empty_store(runtime::World* control, std::string dir,
                                            GroupOptions options) {
-    auto name = co_await free_store_name(&control->disk, dir);
-    CO_TRY(name);
-    auto store = co_await kv::open(control, dir + "/" + *name, options.store);
+    CO_TRY_ASSIGN(auto name, co_await free_store_name(&control->disk, dir));
+    auto store = co_await kv::open(control, dir + "/" + name, options.store);
     CO_TRY(store);
-    auto flushed = co_await (*store)->flush();
-    CO_TRY(flushed);
-    co_return *name;
+    CO_TRY(co_await (*store)->flush());
+    co_return name;
 }
 
 // The new store is in use already. A failure here only loses the evidence of the earlier damage.
@@ -101,18 +94,16 @@ Task<void> keep_damaged(runtime::Disk* disk, std::string dir, std::string store)
 
 Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string dir,
                                           GroupOptions options) {
-    auto place = co_await read_store_dir(&control->disk, dir);
-    CO_TRY(place);
-    const std::string path = dir + "/" + place->store;
+    CO_TRY_ASSIGN(auto place, co_await read_store_dir(&control->disk, dir));
+    const std::string path = dir + "/" + place.store;
     auto files = co_await control->disk.list(path);  // opening would make one that is lost
     if (!files && files.error().code == Code::kNotFound) {
         co_return fail(Code::kCorrupt, fmt::format("the metadata store {}/ is missing", path));
     }
     CO_TRY(files);
-    auto opened = co_await kv::open(control, path, options.store);
-    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> store, opened);
-    auto verified = co_await verify_store(control, store.get());
-    CO_TRY(verified);
+    CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> store,
+                  co_await kv::open(control, path, options.store));
+    CO_TRY(co_await verify_store(control, store.get()));
     CO_TRY(check_belongs(*store, options));
     CO_TRY_ASSIGN(const proto::Applied state, applied(*store));
     StartingPoint origin;
@@ -127,8 +118,7 @@ Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string d
 
 Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control, runtime::Disk* disk,
                                                std::string path) {
-    auto verified = co_await verify_checkpoint(control, disk, path);
-    CO_TRY_ASSIGN(const CheckpointInfo info, verified);
+    CO_TRY_ASSIGN(const CheckpointInfo info, co_await verify_checkpoint(control, disk, path));
     StartingPoint origin;
     origin.kind = StartingPoint::Kind::kCheckpoint;
     origin.at = info.at;
@@ -176,8 +166,7 @@ Task<Result<std::string>> make_store(runtime::World* control, std::string dir, G
 
 Task<Result<void>> use_store(runtime::Disk* disk, std::string dir, StoreDir place) {
     auto before = co_await read_store_dir(disk, dir);
-    auto placed = co_await write_store_dir(disk, dir, place);
-    CO_TRY(placed);
+    CO_TRY(co_await write_store_dir(disk, dir, place));
     const bool is_other = before && before->store != place.store;
     if (is_other) co_await keep_damaged(disk, dir, before->store);
     co_return Result<void>{};

@@ -36,8 +36,7 @@ SharedRows ActiveStore::snapshot() const {
 
 Task<Result<void>> ActiveStore::begin_install(std::string name) {
     const StoreDir next{std::move(name), true};
-    auto placed = co_await write_store_dir(&context_->control->disk, context_->dir, next);
-    CO_TRY(placed);
+    CO_TRY(co_await write_store_dir(&context_->control->disk, context_->dir, next));
     store_dir_ = next;
     co_return Result<void>{};
 }

@@ -125,10 +125,9 @@ Task<Result<CheckpointInfo>> Checkpointer::back_up(std::string path) {
 }
 
 Task<Result<CheckpointInfo>> Checkpointer::write_backup(std::string path) {
-    auto rows = co_await parts_.reader->confirmed_rows();
-    CO_TRY(rows);
+    CO_TRY_ASSIGN(auto rows, co_await parts_.reader->confirmed_rows());
     const proto::Membership members = raft::to_proto(context_->driver->core().members());
-    CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(std::move(*rows), members));
+    CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(std::move(rows), members));
     const CheckpointInfo info{taken.at, taken.members, taken.stamp_ms, nullptr,
                               taken.date_offset_ms};
     const Pace pace{&context_->is_closing, context_->options.checkpoints.reserve_bytes, 0};

@@ -39,9 +39,8 @@ Task<Result<void>> check_present(runtime::Disk* disk, std::string dir, base::Nod
         co_return base::fail_with_advice(Code::kNotFound, Reason::kMetadataDamaged,
                                          fmt::format("there is no metadata in {}/", dir));
     }
-    auto has_log = co_await raft::has_log_files(disk, dir);
-    CO_TRY(has_log);
-    if (*has_log) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto has_log, co_await raft::has_log_files(disk, dir));
+    if (has_log) co_return Result<void>{};
     const bool have_others = co_await anchors_other_voters(disk, dir, self, {});
     if (have_others) co_return Result<void>{};
     co_return fail(Code::kCorrupt, fmt::format("the log in {}/log/ is missing", dir));
@@ -101,8 +100,7 @@ Task<Result<void>> check_cluster(raft::Log* log, const kv::Store* store, proto::
     } else if (info.error().code != Code::kNotFound) {
         co_return std::unexpected(std::move(info).error());
     } else {
-        auto founded = co_await founded_cluster(log, LogIndex{state.index() + 1});
-        CO_TRY_ASSIGN(cluster, std::move(founded));
+        CO_TRY_ASSIGN(cluster, co_await founded_cluster(log, LogIndex{state.index() + 1}));
     }
     if (!cluster.empty() && cluster != expected.view()) {
         co_return fail(Code::kInvalid,
@@ -116,8 +114,7 @@ Task<Result<void>> check_cluster(raft::Log* log, const kv::Store* store, proto::
 Task<Result<void>> check_origin(raft::Log* log, const kv::Store* store, proto::Applied state,
                                 StoreDir place, base::ClusterId cluster) {
     if (!place.is_installed) {
-        auto follows = co_await check_follows(log, state);
-        CO_TRY(follows);
+        CO_TRY(co_await check_follows(log, state));
     }
     const bool is_behind = state.index() > log->last_index().value;
     const LogIndex seen{is_behind ? log->last_index().value : state.index()};
@@ -170,9 +167,8 @@ Task<Result<GroupFiles>> open_store(runtime::World* control, std::string dir,
 
 Task<Result<GroupFiles>> open_files(runtime::World* control, std::string dir, GroupOptions options,
                                     base::Metrics* metrics) {
-    auto store = co_await open_store(control, dir, options);
-    CO_TRY(store);
-    auto opened = co_await open_log(control, dir, options, metrics, std::move(*store));
+    CO_TRY_ASSIGN(auto store, co_await open_store(control, dir, options));
+    auto opened = co_await open_log(control, dir, options, metrics, std::move(store));
     co_return opened;
 }
 
@@ -202,10 +198,9 @@ Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir, Grou
     opened.log.reset();
     Error damage{Code::kCorrupt, fmt::format("the log ends at entry {}, but had entry {}",
                                              last.value, base->index.value)};
-    auto given_up = co_await raft::give_up_log(&control->disk, dir, std::move(damage));
-    CO_TRY(given_up);
-    auto anew = co_await raft::Log::open_or_rejoin(control, dir, wal_options, metrics, *base);
-    CO_TRY_ASSIGN(opened.log, anew);
+    CO_TRY(co_await raft::give_up_log(&control->disk, dir, std::move(damage)));
+    CO_TRY_ASSIGN(opened.log,
+                  co_await raft::Log::open_or_rejoin(control, dir, wal_options, metrics, *base));
     co_return opened;
 }
 
@@ -214,17 +209,15 @@ namespace {
 Task<Result<void>> found_cluster(Group* group, proto::ClusterInfo info, std::uint32_t level) {
     Command command;
     *command.mutable_found_cluster()->mutable_info() = std::move(info);
-    auto answer = co_await group->propose(std::move(command));
-    CO_TRY(answer);
-    if (answer->status() != Answer::OK) {
-        co_return fail(Code::kInvalid, "the cluster was not founded: " + answer->detail());
+    CO_TRY_ASSIGN(auto answer, co_await group->propose(std::move(command)));
+    if (answer.status() != Answer::OK) {
+        co_return fail(Code::kInvalid, "the cluster was not founded: " + answer.detail());
     }
     if (level == kFirstLevel) co_return Result<void>{};
     Command raise;
     raise.mutable_raise_level()->set_level(level);
     raise.mutable_raise_level()->set_release(std::string(release_of(level)));
-    auto raised = co_await group->propose(std::move(raise));
-    CO_TRY(raised);
+    CO_TRY(co_await group->propose(std::move(raise)));
     co_return Result<void>{};
 }
 
@@ -234,16 +227,14 @@ Task<Result<void>> start(ReplicaImpl* group, std::unique_ptr<raft::Log> log, raf
     const bool is_empty = log->last_index().value == 0;
     const bool is_catching_up = log->last_index() < options.floor;
     if (found != nullptr && !is_empty) base::reached("meta.founding-resumed");
-    auto started = co_await group->start(std::move(log), std::move(applied), metrics);
-    CO_TRY(started);
+    CO_TRY(co_await group->start(std::move(log), std::move(applied), metrics));
     // Uses the log's membership: the store may be from before others joined, and no other node can
     // reach this one yet.
     const raft::Members& members = group->driver().core().members();
     const bool is_alone =
         members.voters.size() == 1 && members.learners.empty() && members.is_voter(options.self);
     if (!is_alone || is_catching_up) co_return Result<void>{};
-    auto leading = co_await group->lead_alone();
-    CO_TRY(leading);
+    CO_TRY(co_await group->lead_alone());
     if (!is_empty) co_return Result<void>{};
     HAMSTER_ASSERT(found != nullptr);
     auto founded = co_await found_cluster(group, *found, options.level);
@@ -258,15 +249,12 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
                                                   base::Metrics* metrics) {
     HAMSTER_ASSERT(control != nullptr && metrics != nullptr);
     if (!options.checkpoints.dir.empty()) {
-        auto ended = co_await finish_interrupted_rescue(control, dir, options, metrics);
-        CO_TRY(ended);
+        CO_TRY(co_await finish_interrupted_rescue(control, dir, options, metrics));
     }
     if (found == nullptr && !options.is_newcomer) {
-        auto present = co_await check_present(&control->disk, dir, options.self);
-        CO_TRY(present);
+        CO_TRY(co_await check_present(&control->disk, dir, options.self));
     }
-    auto made = co_await control->disk.make_dir(dir);
-    CO_TRY(made);
+    CO_TRY(co_await control->disk.make_dir(dir));
     auto files = co_await open_or_rebuild_files(control, dir, options, metrics);
     if (!files && files.error().code == Code::kNoSpace && options.make_room) {  // for a new log
         const bool has_room = co_await options.make_room();

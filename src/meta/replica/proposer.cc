@@ -138,8 +138,7 @@ Task<Result<Answer>> Proposer::attempt(const Proposal* proposal) {
 
 Task<Result<Answer>> Proposer::propose_as_leader(const Proposal* proposal) {
     // Before it is stamped: stamps are in the order of the log.
-    auto admitted = co_await context_->driver->wait_for_followers(proposal->body_bytes());
-    CO_TRY(admitted);
+    CO_TRY(co_await context_->driver->wait_for_followers(proposal->body_bytes()));
     // A new leader has only its own clock until it has heard a majority.
     if (!context_->driver->messenger().knows_cluster_time()) {
         co_return fail(Code::kUnavailable, "the leader does not know the time yet");
@@ -156,8 +155,7 @@ Task<Result<Answer>> Proposer::propose_as_leader(const Proposal* proposal) {
         co_return fail(Code::kTooLarge,
                        "a change of the metadata of " + std::to_string(payload.size()) + " bytes");
     }
-    auto placed = co_await context_->driver->propose(std::move(payload));
-    CO_TRY_ASSIGN(const raft::Tail at, placed);
+    CO_TRY_ASSIGN(const raft::Tail at, co_await context_->driver->propose(std::move(payload)));
     co_return parts_.applier->take_answer(at.index);
 }
 

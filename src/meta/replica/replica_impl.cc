@@ -59,15 +59,12 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
     }
     if (applied.is_installed) {  // the log may be emptied next
         co_await checkpointer_.note_new_rows();
-        auto anchored = co_await store_.anchor_log();
-        CO_TRY(anchored);
+        CO_TRY(co_await store_.anchor_log());
     }
-    auto started = co_await driver.start(std::move(applied));
-    CO_TRY(started);
+    CO_TRY(co_await driver.start(std::move(applied)));
     // Nothing is dropped; newcomers get a snapshot.
     if (context_.has_checkpoints() && flushed.index.value > 0) {
-        auto noted = co_await driver.flushed(flushed, raft::Tail{});
-        CO_TRY(noted);
+        CO_TRY(co_await driver.flushed(flushed, raft::Tail{}));
     }
     // Only the flusher shortens the log, and each start counts its bytes anew. So a node that
     // writes little between its starts would keep all of it.
@@ -75,13 +72,11 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
         driver.log().bytes_behind({}) - driver.log().bytes_behind(flushed.index);
     if (flushed_bytes > context_.options.flush_after_bytes) flusher_.make_due();
     if (was_in_doubt && !driver.fitness().is_distrusted()) {  // nobody else votes any more
-        auto forgotten = co_await damage_.give_up_doubt();
-        CO_TRY(forgotten);
+        CO_TRY(co_await damage_.give_up_doubt());
     }
     clock_.note_cluster_time();
     if (store_.is_installing()) {
-        auto noted = co_await store_.end_install();
-        CO_TRY(noted);
+        CO_TRY(co_await store_.end_install());
     }
     co_await receiver_.tidy_stores();
     auto anchored = co_await store_.anchor_log();

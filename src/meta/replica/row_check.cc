@@ -170,8 +170,7 @@ Result<void> RowCheck::verdict_on(const kv::Snapshot& source) const {
 }
 
 runtime::Task<Result<void>> verify_store(runtime::World* world, kv::Store* store) {
-    auto read = co_await store->verify();
-    CO_TRY(read);
+    CO_TRY(co_await store->verify());
     auto work = [store] { return check_all_rows(*store->snapshot()); };
     if (store->disk_bytes() <= kTinyStoreBytes) co_return work();
     auto checked =

@@ -70,18 +70,15 @@ Task<Result<std::unique_ptr<IncomingSnapshot>>> IncomingSnapshot::begin(runtime:
         co_return fail(Code::kInvalid, "a snapshot without an index or members");
     }
     incoming->members_ = std::move(*members);
-    auto name = co_await free_store_name(&world->disk, dir);
-    CO_TRY_ASSIGN(incoming->name_, name);
+    CO_TRY_ASSIGN(incoming->name_, co_await free_store_name(&world->disk, dir));
     incoming->path_ = dir + "/" + incoming->name_;
     incoming->options_ = options;
     if (first.has_piece()) {
-        auto made = co_await world->disk.make_dir(incoming->path_);
-        CO_TRY(made);
+        CO_TRY(co_await world->disk.make_dir(incoming->path_));
         incoming->tables_ = std::make_shared<IncomingTables>(world, incoming->path_, first.piece());
         co_return incoming;
     }
-    auto store = co_await kv::open(world, incoming->path_, options);
-    CO_TRY_ASSIGN(incoming->store_, store);
+    CO_TRY_ASSIGN(incoming->store_, co_await kv::open(world, incoming->path_, options));
     co_return incoming;
 }
 
@@ -100,8 +97,7 @@ SnapshotReply IncomingSnapshot::reply() const {
 
 Task<Result<SnapshotReply>> IncomingSnapshot::take(SnapshotPart part) {
     if (tables_) {
-        auto taken = co_await tables_->take(std::move(*part.mutable_piece()));
-        CO_TRY_ASSIGN(is_complete_, taken);
+        CO_TRY_ASSIGN(is_complete_, co_await tables_->take(std::move(*part.mutable_piece())));
         co_return reply();
     }
     HAMSTER_ASSERT(store_ != nullptr);
@@ -116,20 +112,17 @@ Task<Result<SnapshotReply>> IncomingSnapshot::take(SnapshotPart part) {
     auto work = [store = store_, check = check_, part = std::move(part)] {
         return store_rows(*store, *check, part);
     };
-    auto stored = co_await runtime::run_blocking(&world_->pool, std::move(work));
-    CO_TRY(stored);
+    CO_TRY(co_await runtime::run_blocking(&world_->pool, std::move(work)));
     co_return reply();
 }
 
 Task<Result<void>> IncomingSnapshot::finish() {
     HAMSTER_ASSERT(is_complete_);
     if (tables_) {
-        auto opened = co_await kv::open(world_, path_, options_);
-        CO_TRY_ASSIGN(store_, opened);
+        CO_TRY_ASSIGN(store_, co_await kv::open(world_, path_, options_));
     } else {
         CO_TRY(check_->verdict("the snapshot"));
-        auto flushed = co_await store_->flush();
-        CO_TRY(flushed);
+        CO_TRY(co_await store_->flush());
     }
     CO_TRY_ASSIGN(const auto state, applied(*store_));
     const bool fits = state.index() == at_.index.value && state.chain() == at_.chain;

@@ -73,9 +73,8 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
         !context_->driver->core().needs_install({at.index, at.term})) {
         auto members = raft::members_from(part->members());
         CO_TRY(members);
-        auto known = co_await context_->driver->install(at, std::move(*members));
-        CO_TRY(known);
-        HAMSTER_ASSERT(!*known, at.index.value);
+        CO_TRY_ASSIGN(auto known, co_await context_->driver->install(at, std::move(*members)));
+        HAMSTER_ASSERT(!known, at.index.value);
         co_return false;
     }
     if (incoming_ && incoming_->is_of(*part)) co_return true;
@@ -86,9 +85,9 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
     first.set_chain(part->chain());
     *first.mutable_members() = part->members();
     if (part->has_piece()) *first.mutable_piece() = part->piece();
-    auto begun = co_await IncomingSnapshot::begin(context_->control, context_->dir,
-                                                  context_->options.store, std::move(first));
-    CO_TRY_ASSIGN(incoming_, begun);
+    CO_TRY_ASSIGN(incoming_,
+                  co_await IncomingSnapshot::begin(context_->control, context_->dir,
+                                                   context_->options.store, std::move(first)));
     LOG_INFO("meta", "receiving a snapshot up to entry {}", at.index.value);
     co_return true;
 }
@@ -102,18 +101,16 @@ Task<Result<void>> SnapshotReceiver::finish_incoming() {
     // will do.
     (void)parts_.damage->gives_up_store(
         {Code::kCorrupt, "metadata store: a part of it cannot be read"});
-    auto installed = co_await context_->driver->install(incoming_->at(), incoming_->members());
-    CO_TRY(installed);
-    if (!*installed) {  // entries came meanwhile
+    CO_TRY_ASSIGN(auto installed,
+                  co_await context_->driver->install(incoming_->at(), incoming_->members()));
+    if (!installed) {  // entries came meanwhile
         HAMSTER_ASSERT(!parts_.state->is_in_doubt(), parts_.store->last_applied().index.value);
         co_await drop_incoming();
         co_return Result<void>{};
     }
-    auto noted = co_await parts_.store->end_install();
-    CO_TRY(noted);
+    CO_TRY(co_await parts_.store->end_install());
     if (!parts_.state->is_in_doubt()) {  // else the new rows are in doubt already
-        auto trusted = co_await parts_.damage->remove_doubt_file();
-        CO_TRY(trusted);
+        CO_TRY(co_await parts_.damage->remove_doubt_file());
     }
     LOG_INFO("meta", "installed a snapshot up to entry {}",
              parts_.store->last_applied().index.value);
@@ -124,8 +121,7 @@ Task<Result<void>> SnapshotReceiver::finish_incoming() {
 
 Task<Result<void>> SnapshotReceiver::install() {
     HAMSTER_ASSERT(incoming_ && incoming_->is_complete());
-    auto placed = co_await parts_.store->begin_install(incoming_->name());
-    CO_TRY(placed);
+    CO_TRY(co_await parts_.store->begin_install(incoming_->name()));
     co_await parts_.checkpointer->note_new_rows();
     parts_.store->set_last_applied(incoming_->at());
     parts_.flusher->reset();

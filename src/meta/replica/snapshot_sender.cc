@@ -98,9 +98,8 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
     const LogIndex needed = context_->driver->core().log().base().index;
     if (kept != outgoing_.end() && kept->second.at.index < needed) outgoing_.erase(kept);
     if (!outgoing_.contains(to)) {
-        auto taken = co_await take();
-        CO_TRY(taken);
-        outgoing_.emplace(to, std::move(*taken));
+        CO_TRY_ASSIGN(auto taken, co_await take());
+        outgoing_.emplace(to, std::move(taken));
     }
     const OutgoingSnapshot from = outgoing_.at(to);
     SnapshotPart question;
@@ -175,11 +174,10 @@ Task<Result<void>> SnapshotSender::stream_rows(Transfer transfer) {
     while (reply && !reply->is_installed()) {
         CO_TRY(may_go_on(transfer));
         const std::uint64_t rows = reply->rows();
-        auto part = co_await reader.read(rows, reply->after());
-        CO_TRY(part);
-        const auto sent = static_cast<std::uint64_t>(part->rows_size());
-        const bool is_last = part->is_last();
-        reply = co_await send_part(to, std::move(*part));
+        CO_TRY_ASSIGN(auto part, co_await reader.read(rows, reply->after()));
+        const auto sent = static_cast<std::uint64_t>(part.rows_size());
+        const bool is_last = part.is_last();
+        reply = co_await send_part(to, std::move(part));
         const bool is_stuck = reply && !reply->is_installed() && sent > 0 && reply->rows() <= rows;
         if (is_stuck || (reply && is_last && !reply->is_installed())) {
             co_return fail(Code::kUnavailable, "the follower began anew");
@@ -192,11 +190,10 @@ Task<Result<void>> SnapshotSender::stream_rows(Transfer transfer) {
 Task<Result<SnapshotReply>> SnapshotSender::send_part(base::NodeId to, SnapshotPart part) {
     const Micros limit = part.is_last() ? kInstallWithin : kPartWithin;
     const runtime::Time deadline = context_->now() + limit;
-    auto answered = co_await context_->options.wire->ask(to, Ask::kSnapshot,
-                                                         part.SerializeAsString(), deadline);
-    CO_TRY(answered);
+    CO_TRY_ASSIGN(auto answered, co_await context_->options.wire->ask(
+                                     to, Ask::kSnapshot, part.SerializeAsString(), deadline));
     SnapshotReply reply;
-    if (!reply.ParseFromString(*answered)) co_return fail(Code::kInvalid, "an unreadable reply");
+    if (!reply.ParseFromString(answered)) co_return fail(Code::kInvalid, "an unreadable reply");
     co_return reply;
 }
 

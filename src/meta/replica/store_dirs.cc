@@ -63,12 +63,10 @@ Task<Result<StoreDir>> read_store_dir(runtime::Disk* disk, std::string dir) {
     if (place) co_return place;
     // A single store is the one in use, and not just installed: the one that a snapshot replaces
     // stays until the log has been emptied.
-    auto names = co_await stores_in(disk, dir);
-    CO_TRY(names);
-    if (names->size() != 1) co_return place;
-    const StoreDir only{names->front(), false};
-    auto written = co_await write_store_dir(disk, dir, only);
-    CO_TRY(written);
+    CO_TRY_ASSIGN(auto names, co_await stores_in(disk, dir));
+    if (names.size() != 1) co_return place;
+    const StoreDir only{names.front(), false};
+    CO_TRY(co_await write_store_dir(disk, dir, only));
     LOG_WARN("meta", "{} was damaged, and is written anew. Check the disk", file_of(dir));
     co_return only;
 }
@@ -81,10 +79,9 @@ Task<Result<void>> write_store_dir(runtime::Disk* disk, std::string dir, StoreDi
 }
 
 Task<Result<std::string>> free_store_name(runtime::Disk* disk, std::string dir) {
-    auto names = co_await stores_in(disk, dir);
-    CO_TRY(names);
+    CO_TRY_ASSIGN(auto names, co_await stores_in(disk, dir));
     std::uint64_t highest = 1;
-    for (const std::string& name : *names) highest = std::max(highest, number_of(name));
+    for (const std::string& name : names) highest = std::max(highest, number_of(name));
     co_return fmt::format("store-{}", highest + 1);
 }
 

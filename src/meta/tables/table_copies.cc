@@ -28,19 +28,17 @@ struct TableSource {
 // Answers its checksum. Unless `to` is empty, a durable copy is written there.
 Task<Result<std::uint64_t>> read_table(runtime::World* world, TableSource from, std::string to,
                                        Pace pace) {
-    auto opened = co_await TableInput::open(from.disk, from.path, from.bytes);
-    CO_TRY_ASSIGN(TableInput input, opened);
+    CO_TRY_ASSIGN(TableInput input, co_await TableInput::open(from.disk, from.path, from.bytes));
     Result<TableOutput> output;
     if (!to.empty()) output = co_await TableOutput::create(&world->disk, to, from.bytes);
     CO_TRY(output);
     std::uint64_t checksum = 0;
     for (std::uint64_t offset = 0; offset < from.bytes; offset += kCopyPieceBytes) {
         const runtime::Time since = world->clock.now();
-        auto piece = co_await input.read(offset, kCopyPieceBytes);
-        CO_TRY(piece);
-        checksum = base::xxh3_64(base::as_bytes(*piece), checksum);
+        CO_TRY_ASSIGN(auto piece, co_await input.read(offset, kCopyPieceBytes));
+        checksum = base::xxh3_64(base::as_bytes(piece), checksum);
         Result<void> done;
-        if (!to.empty()) done = co_await output->append(std::move(*piece));
+        if (!to.empty()) done = co_await output->append(std::move(piece));
         if (done) done = co_await pause_after(world, pace, since);
         CO_TRY(done);
     }
@@ -49,9 +47,8 @@ Task<Result<std::uint64_t>> read_table(runtime::World* world, TableSource from, 
 
 Task<Result<void>> expect_table(runtime::World* world, TableSource from, std::string to,
                                 std::uint64_t checksum, Pace pace) {
-    auto found = co_await read_table(world, from, std::move(to), pace);
-    CO_TRY(found);
-    if (*found != checksum) co_return fail(Code::kCorrupt, from.path + " is damaged");
+    CO_TRY_ASSIGN(auto found, co_await read_table(world, from, std::move(to), pace));
+    if (found != checksum) co_return fail(Code::kCorrupt, from.path + " is damaged");
     co_return Result<void>{};
 }
 
@@ -70,11 +67,9 @@ class TableCopier {
         for (proto::TableList::Table& table : *out.list.mutable_tables()) {
             const TableSource original{
                 &world_->disk, from->dir + "/" + kv::table_name(table.number()), table.bytes()};
-            auto is_there = co_await take_over(original, &table);
-            CO_TRY(is_there);
-            if (*is_there) continue;
-            auto copied = co_await copy(original, &table);
-            CO_TRY(copied);
+            CO_TRY_ASSIGN(auto is_there, co_await take_over(original, &table));
+            if (is_there) continue;
+            CO_TRY(co_await copy(original, &table));
             written.push_back(
                 {table.number(), table.bytes(), table.id(), copy_name(plan_.side, table)});
         }
@@ -105,11 +100,9 @@ class TableCopier {
     // A name stands for one content, so the rename harms no checkpoint that has this name already.
     Task<Result<void>> copy(TableSource original, proto::TableList::Table* table) {
         const TableSource made{&world_->disk, dir_ + std::string(kUnfinishedName), table->bytes()};
-        auto checksum = co_await read_table(world_, original, made.path, pace_);
-        CO_TRY(checksum);
-        table->set_checksum(*checksum);
-        auto read = co_await expect_table(world_, made, "", *checksum, pace_);
-        CO_TRY(read);
+        CO_TRY_ASSIGN(auto checksum, co_await read_table(world_, original, made.path, pace_));
+        table->set_checksum(checksum);
+        CO_TRY(co_await expect_table(world_, made, "", checksum, pace_));
         co_return co_await world_->disk.rename(made.path, dir_ + copy_name(plan_.side, *table));
     }
 
@@ -124,11 +117,9 @@ class TableCopier {
         Pace pace = pace_;
         pace.rest = 0;  // its threads make way by themselves, and the log grows meanwhile
         for (bool is_whole = false; !is_whole;) {
-            auto stepped =
-                co_await runtime::run_blocking(&world_->pool, step, runtime::WorkKind::kBackground);
-            CO_TRY_ASSIGN(is_whole, stepped);
-            auto goes_on = co_await pause_after(world_, pace, world_->clock.now());
-            CO_TRY(goes_on);
+            CO_TRY_ASSIGN(is_whole, co_await runtime::run_blocking(&world_->pool, step,
+                                                                   runtime::WorkKind::kBackground));
+            CO_TRY(co_await pause_after(world_, pace, world_->clock.now()));
         }
         out->rows_read = check.rows_read();
         out->doubts_newest = !check.doubt().empty();
@@ -183,33 +174,28 @@ Task<Result<CopiedTables>> copy_tables(runtime::World* world, std::string dir,
 Task<Result<void>> find_copies(runtime::Disk* disk, std::string dir, const proto::TableList* list) {
     for (const proto::TableList::Table& table : list->tables()) {
         const std::string path = dir + copy_name(list->side(), table);
-        auto opened = co_await TableInput::open(disk, path, table.bytes());
-        CO_TRY(opened);
+        CO_TRY(co_await TableInput::open(disk, path, table.bytes()));
     }
     co_return Result<void>{};
 }
 
 Task<Result<void>> verify_copy(runtime::World* world, runtime::Disk* disk, std::string path,
                                Pace pace) {
-    auto opened = co_await disk->open(path, runtime::Disk::Mode::kRead);
-    CO_TRY(opened);
-    CO_TRY_ASSIGN(const std::uint64_t bytes, (*opened)->size());
+    CO_TRY_ASSIGN(auto opened, co_await disk->open(path, runtime::Disk::Mode::kRead));
+    CO_TRY_ASSIGN(const std::uint64_t bytes, opened->size());
     const TableSource copy{disk, path, bytes};
-    auto checksum = co_await read_table(world, copy, "", pace);
-    CO_TRY(checksum);
-    if (path.ends_with(end_of_copy_name(*checksum))) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto checksum, co_await read_table(world, copy, "", pace));
+    if (path.ends_with(end_of_copy_name(checksum))) co_return Result<void>{};
     co_return fail(Code::kCorrupt, path + " is damaged");
 }
 
 Task<Result<void>> restore_copies(runtime::World* world, runtime::Disk* disk, std::string dir,
                                   SharedTableList list, std::string store) {
-    auto done = co_await world->disk.make_dir(store);
-    CO_TRY(done);
+    CO_TRY(co_await world->disk.make_dir(store));
     for (const proto::TableList::Table& table : list->tables()) {
         const TableSource copy{disk, dir + copy_name(list->side(), table), table.bytes()};
         const std::string to = store + "/" + kv::table_name(table.number());
-        done = co_await expect_table(world, copy, to, table.checksum(), Pace());
-        CO_TRY(done);
+        CO_TRY(co_await expect_table(world, copy, to, table.checksum(), Pace()));
     }
     co_return co_await kv::write_manifest(&world->disk, store, list->manifest());
 }

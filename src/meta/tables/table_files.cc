@@ -28,8 +28,7 @@ Task<Result<OutgoingSnapshot>> take_tables(runtime::World* world, std::shared_pt
                                            std::string dir,
                                            std::optional<proto::Membership> otherwise) {
     kv::PlacedTables placed(&world->disk, dir, nullptr);
-    auto flushed = co_await store->flush();
-    CO_TRY(flushed);
+    CO_TRY(co_await store->flush());
     // Only the files themselves know at which entry they end.
     auto work = [&]() -> Result<OutgoingSnapshot> {
         TRY_ASSIGN(placed.set, store->pin_tables());
@@ -148,8 +147,7 @@ Task<Result<TableOutput>> TableOutput::create(runtime::Disk* disk, std::string p
 Task<Result<void>> TableOutput::append(std::string piece) {
     HAMSTER_ASSERT(piece.size() <= missing(), piece.size(), offset_, bytes_);
     std::vector<base::Bytes> pieces{base::as_bytes(piece)};
-    auto written = co_await file_->write(offset_, std::move(pieces));
-    CO_TRY(written);
+    CO_TRY(co_await file_->write(offset_, std::move(pieces)));
     offset_ += piece.size();
     if (missing() > 0 && offset_ - synced_ < kSyncEveryBytes) co_return Result<void>{};
     synced_ = offset_;

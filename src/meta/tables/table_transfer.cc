@@ -39,8 +39,7 @@ Task<Result<proto::TablePiece>> OutgoingTables::read(std::uint64_t offset) {
         if (offset >= begin && offset - begin < table.bytes) {
             if (open_ != &table) {
                 const std::string path = tables_->dir + "/" + table.name;
-                auto opened = co_await TableInput::open(disk_, path, table.bytes);
-                CO_TRY_ASSIGN(input_, opened);
+                CO_TRY_ASSIGN(input_, co_await TableInput::open(disk_, path, table.bytes));
                 open_ = &table;
             }
             auto read = co_await input_.read(offset - begin, kSnapshotPartBytes);
@@ -67,8 +66,7 @@ Task<Result<bool>> IncomingTables::take(proto::TablePiece piece) {
         CO_TRY(add_to_list(piece.bytes()));
         co_return false;
     }
-    auto added = co_await add_to_table(std::move(*piece.mutable_bytes()));
-    CO_TRY(added);
+    CO_TRY(co_await add_to_table(std::move(*piece.mutable_bytes())));
     co_return false;
 }
 
@@ -87,9 +85,8 @@ Result<void> IncomingTables::add_to_list(const std::string& bytes) {
 Task<Result<void>> IncomingTables::add_to_table(std::string bytes) {
     if (output_.missing() == 0) {
         const kv::TableFile& table = set_->tables[begun_++];
-        auto made =
-            co_await TableOutput::create(&world_->disk, dir_ + "/" + table.name, table.bytes);
-        CO_TRY_ASSIGN(output_, made);
+        CO_TRY_ASSIGN(output_, co_await TableOutput::create(&world_->disk, dir_ + "/" + table.name,
+                                                            table.bytes));
     }
     if (bytes.size() > output_.missing()) co_return odd_tables("a piece of two files");
     co_return co_await output_.append(std::move(bytes));
@@ -106,8 +103,7 @@ Task<Result<bool>> IncomingTables::check_more() {
         is_whole = *stepped;
     }
     check_.reset();
-    auto written = co_await kv::write_manifest(&world_->disk, dir_, set_->manifest);
-    CO_TRY(written);
+    CO_TRY(co_await kv::write_manifest(&world_->disk, dir_, set_->manifest));
     co_return true;
 }
 

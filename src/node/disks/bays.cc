@@ -154,8 +154,7 @@ Task<Result<void>> Bays::open(meta::Replica* metadata, objects::DataPath* data_p
             bays_, [](const auto& bay) { return bay.second->state == Bay::State::kOpening; });
         if (is_last && (now() >= late || bays_.size() - used <= parity_)) break;
         const std::string why = now() < late ? "" : "its disks rebuild their indexes";
-        auto paused = co_await waiting.pause(why, kLookAtBayEvery);
-        CO_TRY(paused);
+        CO_TRY(co_await waiting.pause(why, kLookAtBayEvery));
     }
     follow_set();
     share_out();

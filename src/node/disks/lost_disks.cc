@@ -23,12 +23,10 @@ Task<Result<RemainingDisks>> read_remaining_disk(const DiskOptions* options, std
     CO_TRY_ASSIGN(found.drive, drive);
     found.drive->guard(options->hangs_after);
     runtime::Disk* const disk = &found.drive->disk();
-    auto names = co_await disk->list("");
-    CO_TRY(names);
-    found.is_isolated = std::ranges::contains(*names, cluster::kIsolatedFile);
-    auto known = co_await cluster::load_acquaintances(disk);
-    CO_TRY(known);
-    for (const proto::Node& node : known->nodes()) {
+    CO_TRY_ASSIGN(auto names, co_await disk->list(""));
+    found.is_isolated = std::ranges::contains(names, cluster::kIsolatedFile);
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(disk));
+    for (const proto::Node& node : known.nodes()) {
         if (const auto id = base::NodeId::from_bytes(node.node_id())) found.members[*id] = node;
     }
     const auto label = co_await disks::read_label(disk, std::string(disks::kLabelFile));
@@ -78,8 +76,7 @@ Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options)
 }
 
 Task<Result<void>> accept_lost_disks(Process process, Options options) {
-    auto opened = co_await open_remaining_disks(process, options.disks, std::nullopt);
-    CO_TRY(opened);
+    CO_TRY(co_await open_remaining_disks(process, options.disks, std::nullopt));
     co_return Result<void>{};
 }
 
@@ -127,8 +124,8 @@ Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions op
                         .replaces = {},
                         .allows_same_device = options.allows_same_device,
                         .may_create = true};
-    auto opened = co_await open_remaining_disks(process, options, disk);
-    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set, opened);
+    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set,
+                  co_await open_remaining_disks(process, options, disk));
     Result<void> vouched;
     if (!was_stale) vouched = co_await set->forget_staleness();
     CO_TRY(vouched);

@@ -66,8 +66,7 @@ Task<Result<void>> MetadataScrub::pass() {
 }
 
 Task<Result<void>> MetadataScrub::verify() {
-    auto scrubbed = co_await set_->scrub();
-    CO_TRY_ASSIGN(disks::ScrubFindings found, scrubbed);
+    CO_TRY_ASSIGN(disks::ScrubFindings found, co_await set_->scrub());
     const std::vector<std::string> checkpoints = co_await metadata_->damaged_checkpoints(&is_over_);
     found.unrepaired.insert(checkpoints.begin(), checkpoints.end());
     std::set<std::string> all = std::move(found.repaired);

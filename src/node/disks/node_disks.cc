@@ -33,8 +33,7 @@ Task<Result<void>> NodeDisks::wait_for_first_layout(objects::DataPath* data_path
         }
         const bool is_late = control_->clock.now() - made_ > std::chrono::seconds(5);
         const std::string why = is_late ? "it shares out the shards among its disks" : "";
-        auto paused = co_await waiting.pause(why, kLookEvery);
-        CO_TRY(paused);
+        CO_TRY(co_await waiting.pause(why, kLookEvery));
     }
     if (has_labels(*options_)) bays_->read_parity();
     co_return Result<void>{};
@@ -49,8 +48,7 @@ Task<Result<proto::Node>> NodeDisks::read_self() {
 }
 
 Task<Result<void>> NodeDisks::commit(proto::Command command) {
-    auto proposed = co_await metadata_->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer, co_await metadata_->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     co_return Result<void>{};
 }
@@ -95,15 +93,14 @@ void NodeDisks::steer_mirrors(const proto::Node& self) {
 }
 
 Task<Result<void>> NodeDisks::announce() {
-    auto self = co_await read_self();
-    CO_TRY(self);
+    CO_TRY_ASSIGN(auto self, co_await read_self());
     proto::Command command;
     proto::PutDisks& put = *command.mutable_put_disks();
     put.set_node_id(std::string(node_.view()));
-    for (proto::Disk& row : news_among(rows_of(set_->members(), *options_), *self)) {
+    for (proto::Disk& row : news_among(rows_of(set_->members(), *options_), self)) {
         // The layout must not name a disk before the data path knows it. Later numbers wait too.
         const BayPtr bay = bays_->find(meta::disk_id_of(row));
-        if (!bay || (bay->state == Bay::State::kOpening && row.number() > self->last_disk_number()))
+        if (!bay || (bay->state == Bay::State::kOpening && row.number() > self.last_disk_number()))
             break;
         *put.add_disks() = std::move(row);
     }
@@ -123,8 +120,7 @@ Task<Result<void>> NodeDisks::keep_state(proto::Disk row) {
     change.set_disk_id(row.disk_id());
     change.set_state(dies ? proto::Disk::DEAD : proto::Disk::ACTIVE);
     change.set_instead_of(row.state());
-    auto done = co_await commit(std::move(command));
-    CO_TRY(done);
+    CO_TRY(co_await commit(std::move(command)));
     if (dies) {
         LOG_WARN("disks",
                  "disk d{} ({}) is given up: it is rebuilt on the others if they have room. "
@@ -137,9 +133,8 @@ Task<Result<void>> NodeDisks::keep_state(proto::Disk row) {
 }
 
 Task<Result<void>> NodeDisks::let_go(BayPtr bay) {
-    auto self = co_await read_self();
-    CO_TRY(self);
-    if (!was_removed(*self, row_of(bay->member))) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto self, co_await read_self());
+    if (!was_removed(self, row_of(bay->member))) co_return Result<void>{};
     auto removed = co_await set_->remove(bay->member.id);
     if (!removed && set_->must_reopen()) co_return Result<void>{};  // after the store has moved
     CO_TRY(removed);
@@ -180,22 +175,21 @@ Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
     wanted.allows_same_device = disk.may_share_device || options_->disks.allows_same_device;
     wanted.may_create = true;
     wanted.after_number = self->last_disk_number();
-    auto added = co_await set_->add(std::move(wanted));
-    CO_TRY(added);
-    added->drive.reset();
+    CO_TRY_ASSIGN(auto added, co_await set_->add(std::move(wanted)));
+    added.drive.reset();
     bays_->follow_set();
-    const BayPtr bay = bays_->find(added->id);
+    const BayPtr bay = bays_->find(added.id);
     Result<void> done = fail(Code::kUnavailable, "the node is stopping");
     if (bay) done = co_await bays_->wait_for(bay);
     if (done) done = co_await announce();
     if (done) self = co_await read_self();
-    if (const auto row = done && self ? meta::find_disk(*self, added->id) : std::nullopt)
+    if (const auto row = done && self ? meta::find_disk(*self, added.id) : std::nullopt)
         co_return *row;
     co_return fail(
         Code::kUnavailable,
         fmt::format("{} is disk d{} now, but takes no shards yet{}. The node goes on trying: see "
                     "`hamster disk list`",
-                    added->path, added->number, done ? "" : ": " + done.error().context));
+                    added.path, added.number, done ? "" : ": " + done.error().context));
 }
 
 Task<Result<void>> NodeDisks::accept(base::DiskId disk) {
@@ -205,8 +199,7 @@ Task<Result<void>> NodeDisks::accept(base::DiskId disk) {
             Code::kNotFound,
             "this node does not know where that disk is: name its path with `hamster disk add`");
     if (!bay->is_in_use()) {
-        auto back = co_await bays_->retry_now(bay);
-        CO_TRY(back);
+        CO_TRY(co_await bays_->retry_now(bay));
     }
     const std::shared_ptr<OpenDisk> open = bay->disk;
     co_return co_await open->watch().accept();

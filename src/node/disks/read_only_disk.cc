@@ -28,17 +28,15 @@ Task<Result<void>> copy_index_file(runtime::File* from, runtime::File* to) {
 Task<Result<void>> ReadOnlyDisk::copy_index() {
     using Mode = runtime::Disk::Mode;
     const std::string original = fmt::format("{}/index", kShardsDir);
-    auto names = co_await drive_->disk().list(original);
-    CO_TRY(names);
+    CO_TRY_ASSIGN(auto names, co_await drive_->disk().list(original));
     auto done = co_await host_->disk().make_dir(index_dir_);
     CO_TRY(done);
-    for (const std::string& name : *names) {
-        auto from = co_await drive_->disk().open(fmt::format("{}/{}", original, name), Mode::kRead);
-        CO_TRY(from);
-        auto to =
-            co_await host_->disk().open(fmt::format("{}/{}", index_dir_, name), Mode::kCreate);
-        CO_TRY(to);
-        done = co_await copy_index_file(from->get(), to->get());
+    for (const std::string& name : names) {
+        CO_TRY_ASSIGN(auto from, co_await drive_->disk().open(fmt::format("{}/{}", original, name),
+                                                              Mode::kRead));
+        CO_TRY_ASSIGN(auto to, co_await host_->disk().open(fmt::format("{}/{}", index_dir_, name),
+                                                           Mode::kCreate));
+        done = co_await copy_index_file(from.get(), to.get());
         CO_TRY(done);
     }
     co_return done;
@@ -54,9 +52,8 @@ Task<Result<void>> ReadOnlyDisk::open(base::DiskId id, shards::Options options,
     options.is_read_only = true;
     options.accept_lost_segments = true;  // only the copy forgets them
     shards::IndexPlace place{&host_->disk(), index_dir_};
-    auto opened = co_await shards::Store::open(&world_, std::string(kShardsDir), options, metrics,
-                                               std::move(place));
-    CO_TRY_ASSIGN(store_, opened);
+    CO_TRY_ASSIGN(store_, co_await shards::Store::open(&world_, std::string(kShardsDir), options,
+                                                       metrics, std::move(place)));
     co_return Result<void>{};
 }
 

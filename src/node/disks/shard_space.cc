@@ -16,13 +16,11 @@ namespace {
 constexpr std::uint64_t kRowBytesPerTableByte = 8;
 
 runtime::Task<Result<std::uint64_t>> estimate_checkpoint(runtime::Disk* home) {
-    const auto place = co_await meta::read_store_dir(home, std::string(kMetaDir));
-    CO_TRY(place);
-    const std::string dir = std::string(kMetaDir) + "/" + place->store;
-    const auto names = co_await home->list(dir);
-    CO_TRY(names);
+    CO_TRY_ASSIGN(const auto place, co_await meta::read_store_dir(home, std::string(kMetaDir)));
+    const std::string dir = std::string(kMetaDir) + "/" + place.store;
+    CO_TRY_ASSIGN(const auto names, co_await home->list(dir));
     std::uint64_t bytes = 0;
-    for (const std::string& name : *names) {
+    for (const std::string& name : names) {
         if (!name.ends_with(".sst")) continue;  // to close the store's LOCK would unlock it
         const auto file =
             co_await home->open(fmt::format("{}/{}", dir, name), runtime::Disk::Mode::kRead);

@@ -32,19 +32,18 @@ Task<Result<meta::InspectedGroup>> inspect_left(runtime::World* control, meta::G
     const std::string dir(kMetaDir);
     base::Metrics metrics;
     {
-        auto files = co_await meta::open_or_rebuild_files(control, dir, group, &metrics);
-        CO_TRY(files);
-        co_await files->log->stop();
+        CO_TRY_ASSIGN(auto files,
+                      co_await meta::open_or_rebuild_files(control, dir, group, &metrics));
+        co_await files.log->stop();
     }
     base::Metrics again;
     co_return co_await meta::inspect_group(control, dir, group, &again);
 }
 
 Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group) {
-    auto found = co_await inspect_left(control, std::move(group));
-    CO_TRY(found);
-    const meta::PastState state{proto::Recovery::STORE, found->last.index, found->stamp_ms,
-                                found->date_offset_ms};
+    CO_TRY_ASSIGN(auto found, co_await inspect_left(control, std::move(group)));
+    const meta::PastState state{proto::Recovery::STORE, found.last.index, found.stamp_ms,
+                                found.date_offset_ms};
     co_return co_await meta::write_verdict(control, std::string(kMetaDir), state, 0);
 }
 
@@ -53,15 +52,12 @@ Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group
 Task<Result<void>> weaken_vote(runtime::World* control) {
     runtime::Disk* const disk = &control->disk;
     const std::string path = std::string(kMetaDir) + "/vote";
-    auto vote = co_await raft::load_vote(disk, path);
-    CO_TRY(vote);
-    const base::Term term{vote->value_or(raft::Vote{}).term.value + 1};
+    CO_TRY_ASSIGN(auto vote, co_await raft::load_vote(disk, path));
+    const base::Term term{vote.value_or(raft::Vote{}).term.value + 1};
     const raft::Vote weak{term, base::NodeId{}, term, base::NodeId{}};
-    auto stored = co_await raft::store_vote(disk, path, weak);
-    CO_TRY(stored);
-    auto epoch = co_await cluster::load_epoch(disk);
-    CO_TRY(epoch);
-    proto::Witnessed seen = co_await cluster::load_witnessed(disk, *epoch);
+    CO_TRY(co_await raft::store_vote(disk, path, weak));
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(disk));
+    proto::Witnessed seen = co_await cluster::load_witnessed(disk, epoch);
     proto::Witnessed::Return& back = *seen.mutable_last_return();
     if (back.is_over()) back.Clear();
     back.set_term(term.value);
@@ -73,11 +69,9 @@ Task<Result<void>> weaken_vote(runtime::World* control) {
 // respond, because the rollback detector then finds out whether this node lacks entries.
 Task<Result<bool>> hear_others(runtime::World* control, const Options* options, base::NodeId self,
                                proto::Acquaintances known, bool needs_all) {
-    auto credentials =
-        co_await cluster::load_credentials(&control->disk, unsealer_of(control, *options));
-    CO_TRY(credentials);
-    auto epoch = co_await cluster::load_epoch(&control->disk);
-    CO_TRY(epoch);
+    CO_TRY_ASSIGN(auto credentials, co_await cluster::load_credentials(
+                                        &control->disk, unsealer_of(control, *options)));
+    CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
     meta::NodeRows nodes;
     for (const proto::Node& node : known.nodes()) {
         const auto id = base::NodeId::from_bytes(node.node_id());
@@ -85,12 +79,11 @@ Task<Result<bool>> hear_others(runtime::World* control, const Options* options, 
     }
     Waiting waiting(control, options);
     for (int rounds = 0; rounds < kRoundsWithoutLeader;) {
-        auto paused = co_await waiting.pause(
+        CO_TRY(co_await waiting.pause(
             "the disks that are left may have older metadata, so this node waits for the others. " +
                 base::advice_for(Reason::kPeersSilent).text(),
-            kHearOthersEvery, Reason::kPeersSilent);
-        CO_TRY(paused);
-        const auto others = co_await cluster::survey(control, self, *credentials, *epoch, nodes);
+            kHearOthersEvery, Reason::kPeersSilent));
+        const auto others = co_await cluster::survey(control, self, credentials, epoch, nodes);
         ++rounds;
         for (const cluster::Surveyed& other : others) {
             if (other.knows_leader()) co_return true;
@@ -103,32 +96,27 @@ Task<Result<bool>> hear_others(runtime::World* control, const Options* options, 
 Task<Result<void>> draw_consequences(runtime::World* control, const Options* options,
                                      Identity* identity) {
     runtime::Disk* const disk = &control->disk;
-    auto verdict = co_await meta::read_verdict(disk, std::string(kMetaDir));
-    CO_TRY(verdict);
-    auto has_any = co_await has_metadata(disk);
-    CO_TRY(has_any);
-    if (*verdict || !*has_any) co_return Result<void>{};
-    auto known = co_await cluster::load_acquaintances(disk);
-    CO_TRY(known);
+    CO_TRY_ASSIGN(auto verdict, co_await meta::read_verdict(disk, std::string(kMetaDir)));
+    CO_TRY_ASSIGN(auto has_any, co_await has_metadata(disk));
+    if (verdict || !has_any) co_return Result<void>{};
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(disk));
     meta::GroupOptions group = options->meta;
     group.is_newcomer = identity->is_newcomer;
-    if (known->nodes_size() <= 1) co_return co_await go_on_alone(control, std::move(group));
+    if (known.nodes_size() <= 1) co_return co_await go_on_alone(control, std::move(group));
     // Others may wait here too, and answer nobody meanwhile. Only a node that could elect itself
     // has to wait for them.
     const auto found = co_await inspect_left(control, std::move(group));
     const auto is_other = [identity](const base::NodeId& id) { return id != identity->node; };
     const bool others_vote = found && std::ranges::any_of(found->members.voters, is_other);
-    auto is_led = co_await hear_others(control, options, identity->node, *known, !others_vote);
-    CO_TRY(is_led);
-    if (!*is_led && others_vote) {
+    CO_TRY_ASSIGN(auto is_led,
+                  co_await hear_others(control, options, identity->node, known, !others_vote));
+    if (!is_led && others_vote) {
         base::reached("node.lost-disks-without-leader");
         co_return co_await weaken_vote(control);
     }
-    if (!*is_led) co_return Result<void>{};
-    auto rejoined = co_await rejoin(control);
-    CO_TRY(rejoined);
-    auto claimed = co_await claim_data_dir(disk);
-    CO_TRY_ASSIGN(*identity, claimed);
+    if (!is_led) co_return Result<void>{};
+    CO_TRY(co_await rejoin(control));
+    CO_TRY_ASSIGN(*identity, co_await claim_data_dir(disk));
     co_return Result<void>{};
 }
 
@@ -138,8 +126,7 @@ Task<Result<void>> settle_staleness(runtime::World* control, const Options* opti
                                     Identity* identity) {
     disks::DiskSet* const set = options->disks.set;
     if (set == nullptr || !set->may_be_stale()) co_return Result<void>{};
-    auto drawn = co_await draw_consequences(control, options, identity);
-    CO_TRY(drawn);
+    CO_TRY(co_await draw_consequences(control, options, identity));
     co_return co_await set->forget_staleness();
 }
 

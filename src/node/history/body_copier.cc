@@ -105,15 +105,13 @@ Task<Result<objects::StoredBody>> store_verified(admin::Backend* node, objects::
     CO_TRY_ASSIGN(const bool encrypts_all, node->key_ring->encrypts_all(node->metadata->here()));
     const bool encrypts = encrypts_all && !old.has_seal();
     if (encrypts) {
-        const auto prepared = co_await node->key_ring->prepare(node->metadata->here());
-        CO_TRY(prepared);
+        CO_TRY(co_await node->key_ring->prepare(node->metadata->here()));
     }
     objects::StoredSource bytes(reader, old.size());
     reconcile::HashedSource hashed(&bytes);
     const keys::Sealer sealer;
-    auto stored =
-        co_await node->data_path->store(&hashed, old.size(), encrypts ? &sealer : nullptr);
-    CO_TRY_ASSIGN(objects::StoredBody body, stored);
+    CO_TRY_ASSIGN(objects::StoredBody body, co_await node->data_path->store(
+                                                &hashed, old.size(), encrypts ? &sealer : nullptr));
     if (!body.blob || objects::compare(hashed.take_hash(), old) != objects::Likeness::kSame) {
         co_await node->data_path->discard(std::move(body));
         co_return fail(Code::kCorrupt, "its shards give another body than was stored");

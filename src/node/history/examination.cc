@@ -31,14 +31,12 @@ class HistoryPass {
         Reading<void> begin = [this](const meta::View& view) {
             return comparison_.begin(view, &report_);
         };
-        const auto begun = co_await read(std::move(begin));
-        CO_TRY(begun);
+        CO_TRY(co_await read(std::move(begin)));
         for (std::string after;;) {
             CO_TRY_ASSIGN(const auto buckets, other_.buckets(std::nullopt, "", after, 1));
             if (buckets.empty()) co_return std::move(report_);
             after = buckets.front().name();
-            const auto walked = co_await walk(buckets.front());
-            CO_TRY(walked);
+            CO_TRY(co_await walk(buckets.front()));
         }
     }
 
@@ -68,12 +66,10 @@ class HistoryPass {
             return comparison_.next_page(view, bucket);
         };
         for (;;) {
-            auto listed = co_await read(next);
-            CO_TRY_ASSIGN(const auto page, listed);
+            CO_TRY_ASSIGN(const auto page, co_await read(next));
             if (!page) co_return Result<void>{};
             for (const OtherVersion& one : *page) {
-                const auto taken = co_await take(&one);
-                CO_TRY(taken);
+                CO_TRY(co_await take(&one));
             }
         }
     }
@@ -87,29 +83,26 @@ class HistoryPass {
         for (const proto::Part& part : one->version.parts()) {
             const auto id = base::BlobId::from_bytes(part.blob_id());
             if (!id) continue;
-            const auto is_there = co_await is_in_current_history(node_, *id);
-            CO_TRY(is_there);
-            if (!*is_there) co_return RestorePlan{RestorePlan::Kind::kApart};
+            CO_TRY_ASSIGN(const auto is_there, co_await is_in_current_history(node_, *id));
+            if (!is_there) co_return RestorePlan{RestorePlan::Kind::kApart};
         }
         co_return RestorePlan();
     }
 
     Task<Result<bool>> is_planned_as(const OtherVersion* one, RestorePlan::Kind kind) {
-        const auto planned = co_await plan(one);
-        CO_TRY(planned);
-        co_return planned->kind == kind;
+        CO_TRY_ASSIGN(const auto planned, co_await plan(one));
+        co_return planned.kind == kind;
     }
 
     Task<Result<void>> take(const OtherVersion* one) {
         for (int plans = 1;; ++plans) {
-            const auto planned = co_await plan(one);
-            CO_TRY(planned);
-            if (planned->kind == RestorePlan::Kind::kNothing) co_return Result<void>{};
-            const auto check = [&] { return is_planned_as(one, planned->kind); };
+            CO_TRY_ASSIGN(const auto planned, co_await plan(one));
+            if (planned.kind == RestorePlan::Kind::kNothing) co_return Result<void>{};
+            const auto check = [&] { return is_planned_as(one, planned.kind); };
             Result<void> done;
-            if (restores_) done = co_await restorer_.restore(*one, *planned, check);
+            if (restores_) done = co_await restorer_.restore(*one, planned, check);
             if (!done && done.error().code == Code::kConflict && plans < kMostPlans) continue;
-            list(*one, planned->kind, done);
+            list(*one, planned.kind, done);
             co_return Result<void>{};
         }
     }
@@ -158,9 +151,9 @@ Task<void> add_secrets_of(HistoryPlace place, cluster::Unsealer unsealer,
 Task<Result<Findings>> examine_in_scratch(const Examination* how, HistoryPlace place) {
     const auto goes_on = [job = how->job] { return job->goes_on(); };
     how->job->wait_for("a temporary copy of the other metadata");
-    const auto rows = co_await meta::read_history(how->scratch, std::string(kHistoryScratchDir),
-                                                  place.files, goes_on);
-    CO_TRY(rows);
+    CO_TRY_ASSIGN(const auto rows,
+                  co_await meta::read_history(how->scratch, std::string(kHistoryScratchDir),
+                                              place.files, goes_on));
     crypto::SecretRing secrets(how->secrets->present());
     for (const crypto::Key256& secret : how->secrets->all()) secrets.add(secret);
     const admin::Backend& node = *how->node;
@@ -168,11 +161,10 @@ Task<Result<Findings>> examine_in_scratch(const Examination* how, HistoryPlace p
     if (how->restores_for) co_await add_secrets_of(place, unsealer, &secrets);
     const keys::KeyRing keys(node.metadata, &node.key_ring->random(), &secrets,
                              node.key_ring->wrappers(), node.control);
-    HistoryPass pass(how, meta::View(rows->store->snapshot()), &keys);
-    auto report = co_await pass.run();
-    CO_TRY(report);
-    CO_TRY_ASSIGN(proto::Applied end, meta::applied(*rows->store));
-    co_return Findings{std::move(*report), rows->is_complete, std::move(end)};
+    HistoryPass pass(how, meta::View(rows.store->snapshot()), &keys);
+    CO_TRY_ASSIGN(auto report, co_await pass.run());
+    CO_TRY_ASSIGN(proto::Applied end, meta::applied(*rows.store));
+    co_return Findings{std::move(report), rows.is_complete, std::move(end)};
 }
 
 }  // namespace

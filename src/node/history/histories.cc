@@ -177,9 +177,8 @@ Task<Result<void>> Histories::announce() {
     if (all == announced_ || node_->metadata->level() < meta::kNotesHistoriesFrom)
         co_return Result<void>{};
     announced_ = "unknown";  // a proposal that fails may still be committed
-    const auto answer = co_await node_->metadata->propose(std::move(command));
-    CO_TRY(answer);
-    if (answer->status() != proto::Answer::OK) co_return fail(Code::kConflict, answer->detail());
+    CO_TRY_ASSIGN(const auto answer, co_await node_->metadata->propose(std::move(command)));
+    if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     announced_ = std::move(all);
     co_return Result<void>{};
 }

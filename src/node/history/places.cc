@@ -20,9 +20,8 @@ Task<Result<std::vector<std::string>>> names_if_any(runtime::Disk* disk, std::st
 }
 
 Task<Result<void>> add_unless_settled(HistoryPlace place, std::vector<HistoryPlace>* places) {
-    const auto names = co_await names_if_any(place.files.disk, place.files.dir);
-    CO_TRY(names);
-    if (!std::ranges::contains(*names, kSettledFile)) places->push_back(std::move(place));
+    CO_TRY_ASSIGN(const auto names, co_await names_if_any(place.files.disk, place.files.dir));
+    if (!std::ranges::contains(names, kSettledFile)) places->push_back(std::move(place));
     co_return Result<void>{};
 }
 
@@ -30,20 +29,17 @@ Task<Result<void>> add_unless_settled(HistoryPlace place, std::vector<HistoryPla
 Task<Result<void>> add_those_of_member(runtime::Disk* disk, std::string top,
                                        std::vector<HistoryPlace>* places) {
     const std::string meta = path_in(top, "meta");
-    const auto in_meta = co_await names_if_any(disk, meta);
-    CO_TRY(in_meta);
-    const auto in_top = co_await names_if_any(disk, top);
-    CO_TRY(in_top);
-    std::set<std::string> names(in_meta->begin(), in_meta->end());
-    for (const std::string& name : *in_top) {
+    CO_TRY_ASSIGN(const auto in_meta, co_await names_if_any(disk, meta));
+    CO_TRY_ASSIGN(const auto in_top, co_await names_if_any(disk, top));
+    std::set<std::string> names(in_meta.begin(), in_meta.end());
+    for (const std::string& name : in_top) {
         if (name.starts_with("checkpoints.")) names.insert(name.substr(name.find('.') + 1));
     }
     for (const std::string& name : names) {
         if (!name.starts_with("set-aside-")) continue;
         HistoryPlace place{{disk, path_in(meta, name), path_in(top, "checkpoints." + name)},
                            path_in(top, "")};
-        const auto added = co_await add_unless_settled(std::move(place), places);
-        CO_TRY(added);
+        CO_TRY(co_await add_unless_settled(std::move(place), places));
     }
     co_return Result<void>{};
 }
@@ -52,16 +48,14 @@ Task<Result<void>> add_those_of_member(runtime::Disk* disk, std::string top,
 
 Task<Result<std::vector<HistoryPlace>>> histories_of_member(runtime::Disk* disk) {
     std::vector<HistoryPlace> places;
-    const auto added = co_await add_those_of_member(disk, "", &places);
-    CO_TRY(added);
+    CO_TRY(co_await add_those_of_member(disk, "", &places));
     co_return places;
 }
 
 Task<Result<std::vector<HistoryPlace>>> histories_of_disk(runtime::Disk* disk) {
-    const auto names = co_await disk->list("");
-    CO_TRY(names);
+    CO_TRY_ASSIGN(const auto names, co_await disk->list(""));
     std::vector<HistoryPlace> places;
-    for (const std::string& name : *names) {
+    for (const std::string& name : names) {
         if (!name.starts_with("set-aside-")) continue;
         HistoryPlace place{{disk, name + "/meta", name + "/checkpoints"}, name + "/"};
         auto added = co_await add_unless_settled(std::move(place), &places);

@@ -62,9 +62,8 @@ Task<Result<Answer>> HistoryRestorer::propose(Command command) {
 }
 
 Task<Result<void>> HistoryRestorer::commit(Command command) {
-    const auto answer = co_await propose(std::move(command));
-    CO_TRY(answer);
-    co_return outcome_of(*answer);
+    CO_TRY_ASSIGN(const auto answer, co_await propose(std::move(command)));
+    co_return outcome_of(answer);
 }
 
 Task<Result<proto::Bucket>> HistoryRestorer::bucket_named(std::string name) {
@@ -111,8 +110,7 @@ Task<Result<proto::Bucket>> HistoryRestorer::recovery_bucket(proto::Bucket of) {
         like.set_owner(root_as_owner());
         like.set_region(of.region());
         like.mutable_lock();
-        const auto made = co_await create_bucket(std::move(like));
-        CO_TRY(made);
+        CO_TRY(co_await create_bucket(std::move(like)));
         bucket = co_await bucket_named(name);
     }
     CO_TRY(bucket);
@@ -131,8 +129,7 @@ Task<Result<proto::Bucket>> HistoryRestorer::recovery_bucket(proto::Bucket of) {
     put.set_bucket_id(bucket->bucket_id());
     put.set_kind(proto::BucketSetting::kPolicy);
     put.mutable_setting()->mutable_policy()->set_document(policy_for_root_only(name));
-    const auto closed = co_await commit(std::move(command));
-    CO_TRY(closed);
+    CO_TRY(co_await commit(std::move(command)));
     co_return bucket;
 }
 
@@ -166,14 +163,13 @@ Task<Result<std::string>> HistoryRestorer::stage_part(proto::PutPart put, base::
         *command.mutable_put_part() = put;
         command.mutable_put_part()->mutable_part()->set_blob_id(blob.blob_id());
         *command.mutable_put_part()->add_new_blobs() = blob;
-        const auto answer = co_await propose(std::move(command));
-        CO_TRY(answer);
-        if (answer->status() == Answer::LAYOUT_CHANGED && tries < kMostLayoutChanges) {
+        CO_TRY_ASSIGN(const auto answer, co_await propose(std::move(command)));
+        if (answer.status() == Answer::LAYOUT_CHANGED && tries < kMostLayoutChanges) {
             body = co_await node_->data_path->follow_layout(*body);
             continue;
         }
-        if (answer->status() != Answer::OK) co_await node_->data_path->discard(*body);
-        CO_TRY(outcome_of(*answer));
+        if (answer.status() != Answer::OK) co_await node_->data_path->discard(*body);
+        CO_TRY(outcome_of(answer));
         co_return blob.blob_id();
     }
 }
@@ -188,8 +184,7 @@ Task<Result<void>> HistoryRestorer::stage_parts(proto::PutObject* put, std::stri
     begun.set_key(put->key());
     begun.set_owner(root_as_owner());
     *begun.mutable_foreign() = put->foreign();  // so no client can complete it
-    const auto created = co_await commit(std::move(command));
-    CO_TRY(created);
+    CO_TRY(co_await commit(std::move(command)));
     proto::PutPart staged;
     staged.set_bucket_id(put->bucket_id());
     staged.set_key(put->key());
@@ -199,13 +194,11 @@ Task<Result<void>> HistoryRestorer::stage_parts(proto::PutObject* put, std::stri
     for (proto::Part& part : *put->mutable_version()->mutable_parts()) {
         const auto named = base::BlobId::from_bytes(part.blob_id());
         if (!named) continue;
-        const auto is_shared = co_await is_in_current_history(node_, *named);
-        CO_TRY(is_shared);
-        if (!*is_shared) {
+        CO_TRY_ASSIGN(const auto is_shared, co_await is_in_current_history(node_, *named));
+        if (!is_shared) {
             staged.mutable_part()->set_number(staged.part().number() + 1);
             staged.mutable_part()->set_size(part.size());
-            auto id = co_await stage_part(staged, *named);
-            CO_TRY_ASSIGN(*part.mutable_blob_id(), id);
+            CO_TRY_ASSIGN(*part.mutable_blob_id(), co_await stage_part(staged, *named));
         }
         put->add_shared_blobs(part.blob_id());
     }
@@ -218,10 +211,9 @@ Task<Result<void>> HistoryRestorer::restore(OtherVersion one, RestorePlan plan,
         co_return co_await restore_locks(std::move(one), plan);
     auto finding = plan.kind == RestorePlan::Kind::kInPlace ? bucket_named(one.bucket.name())
                                                             : recovery_bucket(one.bucket);
-    const auto bucket = co_await std::move(finding);
-    CO_TRY(bucket);
+    CO_TRY_ASSIGN(const auto bucket, co_await std::move(finding));
     Command command;
-    *command.mutable_put_object() = put_of(one, plan, *bucket);
+    *command.mutable_put_object() = put_of(one, plan, bucket);
     const std::string upload(node_->control->random.id<base::UploadId>().view());
     auto done = co_await stage_parts(command.mutable_put_object(), upload);
     if (done) {
@@ -231,7 +223,7 @@ Task<Result<void>> HistoryRestorer::restore(OtherVersion one, RestorePlan plan,
     }
     if (done) done = co_await commit(command);
     proto::AbortUpload& abort = *command.mutable_abort_upload();
-    abort.set_bucket_id(bucket->bucket_id());
+    abort.set_bucket_id(bucket.bucket_id());
     abort.set_key(one.key);
     abort.set_upload_id(upload);
     (void)co_await commit(std::move(command));  // else it stays as an unfinished upload

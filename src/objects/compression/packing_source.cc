@@ -36,8 +36,8 @@ Task<Result<void>> PackingSource::take_frame(base::MutableBytes out) {
     packed_ = base::Buffer();
     std::size_t size = 0;
     while (size < wanted && !has_source_ended_) {
-        auto got = co_await source_->read(out.subspan(size, wanted - size));
-        CO_TRY_ASSIGN(const std::size_t n, got);
+        CO_TRY_ASSIGN(const std::size_t n,
+                      co_await source_->read(out.subspan(size, wanted - size)));
         has_source_ended_ = n == 0;
         size += n;
     }
@@ -67,8 +67,7 @@ Task<Result<std::size_t>> PackingSource::read(base::MutableBytes out) {
             if (packer_.has_packed()) ready_ = packer_.table();
             is_ended_ = true;
         } else {
-            auto taken = co_await take_frame(rest);
-            CO_TRY(taken);
+            CO_TRY(co_await take_frame(rest));
         }
     }
     co_return out.size() - rest.size();

@@ -25,8 +25,7 @@ class Recutter {
         base::Buffer out;
         while (out.size() < bytes) {
             if (rest_.empty()) {
-                auto more = co_await reader_->next();
-                CO_TRY_ASSIGN(piece_, more);
+                CO_TRY_ASSIGN(piece_, co_await reader_->next());
                 if (piece_.empty()) co_return fail(Code::kCorrupt, "a compressed body ends early");
                 if (out.empty() && piece_.size() == bytes) co_return std::move(piece_);
                 rest_ = piece_.bytes();
@@ -79,8 +78,7 @@ class UnpackingReader final : public BodyReader {
     }
 
     Task<Result<base::Buffer>> next() override {
-        auto prepared = co_await prepare();
-        CO_TRY(prepared);
+        CO_TRY(co_await prepare());
         co_return std::exchange(*ready_, base::Buffer());
     }
 
@@ -91,8 +89,8 @@ class UnpackingReader final : public BodyReader {
             if (plain && plain->empty()) co_return fail(Code::kCorrupt, "a body ends early");
             co_return plain;
         }
-        auto taken = co_await recutter_.take(unpacking->frames->step_bytes());
-        CO_TRY_ASSIGN(base::Buffer stored, taken);
+        CO_TRY_ASSIGN(base::Buffer stored,
+                      co_await recutter_.take(unpacking->frames->step_bytes()));
         auto work = [unpacking, &stored] { return unpack_step(unpacking, std::move(stored)); };
         if (unpacking->frames->work_bytes() <= kUnpackedOnLoop) co_return work();
         auto plain = co_await runtime::run_blocking(pool_, work, runtime::WorkKind::kComputes);
@@ -136,8 +134,7 @@ void add_framed_extents(const Extent& plain, const Unpacking& unpacking, std::ve
 
 Task<Result<void>> look_up_frames(BodyReader* stored, Unpacking* unpacking) {
     Recutter recutter(stored);
-    auto taken = co_await recutter.take(unpacking->frames->step_bytes());
-    CO_TRY_ASSIGN(base::Buffer entries, taken);
+    CO_TRY_ASSIGN(base::Buffer entries, co_await recutter.take(unpacking->frames->step_bytes()));
     CO_TRY(unpack_step(unpacking, std::move(entries)));
     co_return Result<void>{};
 }
@@ -148,8 +145,7 @@ Task<Result<std::unique_ptr<BodyReader>>> unpacking_reader(std::unique_ptr<BodyR
                                                            base::Counter* frames_read) {
     auto reader = std::make_unique<UnpackingReader>(std::move(stored), std::move(unpackings),
                                                     std::move(lease), pool, frames_read);
-    auto prepared = co_await reader->prepare();
-    CO_TRY(prepared);
+    CO_TRY(co_await reader->prepare());
     co_return reader;
 }
 

@@ -52,8 +52,7 @@ Task<Result<void>> IncomingWrites::put(base::NodeId from, VerifiedWrite put) {
     const Key key{from, put.write.address.shard};
     CO_TRY_ASSIGN(const WritePtr write, find_or_open(key, put));
     write->touched = control_->clock.now();
-    auto turn = co_await wait_turn(write, put.write.address.stripe);
-    CO_TRY(turn);
+    CO_TRY(co_await wait_turn(write, put.write.address.stripe));
     write->is_busy = true;
     const std::size_t bytes = put.slice.size();
     runtime::Semaphore& room = rooms_.try_emplace(write->disk->id, kRoom).first->second;
@@ -67,8 +66,7 @@ Task<Result<void>> IncomingWrites::put(base::NodeId from, VerifiedWrite put) {
     if (write->is_over) {  // given up meanwhile
         if (write->shard.is_finished()) {
             std::vector<shards::ShardId> ids{key.second};
-            auto removed = co_await write->disk->shards->remove(std::move(ids));
-            CO_TRY(removed);
+            CO_TRY(co_await write->disk->shards->remove(std::move(ids)));
         }
         co_return fail(Code::kConflict, "the shard was given up");
     }

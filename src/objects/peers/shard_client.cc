@@ -155,9 +155,8 @@ Task<Result<std::string>> ShardClient::ask_here(base::DiskId disk, RemoteMethod 
 Task<Result<void>> ShardClient::write_remote(base::DiskId disk, base::Parcel request,
                                              Cancelled cancelled) {
     const std::size_t weight = request.size();
-    auto answer = co_await ask(disk, RemoteMethod::kPutSlice, std::move(request), weight,
-                               std::move(cancelled));
-    CO_TRY(answer);
+    CO_TRY(co_await ask(disk, RemoteMethod::kPutSlice, std::move(request), weight,
+                        std::move(cancelled)));
     co_return Result<void>{};
 }
 

@@ -73,9 +73,8 @@ Task<Result<base::Parcel>> ShardServer::serve_slice(base::NodeId from, RemoteMet
 Task<Result<std::string>> ShardServer::serve_in_one_piece(base::NodeId from, RemoteMethod what,
                                                           std::string payload) {
     base::Parcel request{.head = std::move(payload)};
-    auto answer = co_await serve_slice(from, what, std::move(request));
-    CO_TRY(answer);
-    co_return base::joined(std::move(*answer));
+    CO_TRY_ASSIGN(auto answer, co_await serve_slice(from, what, std::move(request)));
+    co_return base::joined(std::move(answer));
 }
 
 Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
@@ -87,8 +86,7 @@ Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
     if (disk == nullptr) co_return std::unexpected(out_of_use(node_->disks.named(address.disk)));
     Lease share(disk->served);
     if (node_->disks.has_several()) {
-        auto turn = co_await memory_->grow(&share, shards::kSliceBytes);
-        CO_TRY(turn);
+        CO_TRY(co_await memory_->grow(&share, shards::kSliceBytes));
     }
     Lease lease(memory_->served());
     Result<void> room;
@@ -139,9 +137,7 @@ Task<Result<base::Parcel>> ShardServer::serve_put(base::NodeId from, base::Parce
 Task<Result<std::string>> ShardServer::serve_abandon(base::NodeId from, std::string payload) {
     base::DiskId disk;
     CO_TRY_ASSIGN(const shards::ShardId shard, decode_abandon(payload, &disk));
-    auto abandoned =
-        co_await runtime::run_on(node_->control->executor, abandon_here(from, disk, shard));
-    CO_TRY(abandoned);
+    CO_TRY(co_await runtime::run_on(node_->control->executor, abandon_here(from, disk, shard)));
     co_return std::string();
 }
 

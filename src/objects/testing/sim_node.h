@@ -209,8 +209,7 @@ struct SimNode {
         PatternSource source(seed, size);
         const keys::Sealer sealer{"", own_key};
         if (encrypts) {
-            auto prepared = co_await ring->prepare(group->here());
-            CO_TRY(prepared);
+            CO_TRY(co_await ring->prepare(group->here()));
         }
         auto stored = co_await objects->store(&source, hint, encrypts ? &sealer : nullptr);
         co_return stored;
@@ -235,17 +234,15 @@ struct SimNode {
         }
         put->mutable_version()->set_size(size);
         put->mutable_version()->set_etag("etag");
-        auto answer = co_await group->propose(std::move(command));
-        CO_TRY(answer);
-        if (answer->status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer->detail());
+        CO_TRY_ASSIGN(auto answer, co_await group->propose(std::move(command)));
+        if (answer.status() != proto::Answer::OK) co_return fail(Code::kInvalid, answer.detail());
         co_return Result<void>{};
     }
 
     Task<Result<void>> put(std::string key, std::uint64_t seed, std::uint64_t size) {
-        auto body = co_await store(seed, size, size);
-        CO_TRY(body);
+        CO_TRY_ASSIGN(auto body, co_await store(seed, size, size));
         std::vector<StoredBody> bodies;
-        bodies.push_back(std::move(*body));
+        bodies.push_back(std::move(body));
         auto committed = co_await commit(std::move(key), std::move(bodies));
         co_return committed;
     }
@@ -254,15 +251,13 @@ struct SimNode {
         proto::Command command;
         command.mutable_delete_object()->set_bucket_id(std::string(bucket.view()));
         command.mutable_delete_object()->set_key(key);
-        auto answer = co_await group->propose(std::move(command));
-        CO_TRY(answer);
+        CO_TRY(co_await group->propose(std::move(command)));
         co_return Result<void>{};
     }
 
     Task<Result<std::unique_ptr<BodyReader>>> open_object(std::string key,
                                                           std::optional<ByteRange> range) {
-        auto viewed = co_await group->view();
-        CO_TRY_ASSIGN(const meta::View view, viewed);
+        CO_TRY_ASSIGN(const meta::View view, co_await group->view());
         CO_TRY_ASSIGN(const auto version, view.newest(bucket, key));
         if (!version || version->delete_marker()) co_return fail(Code::kNotFound, key);
         std::vector<proto::Part> parts(version->parts().begin(), version->parts().end());
@@ -273,8 +268,8 @@ struct SimNode {
     }
 
     Task<Result<std::string>> get(std::string key, std::optional<ByteRange> range) {
-        auto opened = co_await open_object(std::move(key), range);
-        CO_TRY_ASSIGN(const std::unique_ptr<BodyReader> reader, opened);
+        CO_TRY_ASSIGN(const std::unique_ptr<BodyReader> reader,
+                      co_await open_object(std::move(key), range));
         std::string text;
         while (true) {
             auto next = co_await reader->next();

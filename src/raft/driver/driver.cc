@@ -68,8 +68,7 @@ Task<Result<void>> Driver::start(Applied applied) {
     // It went down after the state was put in place and before the log was emptied for it.
     const bool is_of_log = log_->opened_terms().term_at(applied.at.index) == applied.at.term;
     if (applied.is_installed && !is_of_log) {
-        auto emptied = co_await log_->reset(applied.at);
-        CO_TRY(emptied);
+        CO_TRY(co_await log_->reset(applied.at));
     }
     Restored restored;
     restored.vote = log_->vote();
@@ -391,8 +390,7 @@ Task<Result<void>> Driver::flushed(Tail at, std::optional<Tail> keep) {
         has_room_for_others(world_->disk, options_.catch_up, log_->bytes_behind(*needed));
     if (floor.index.value > 0) {
         auto dropping = is_needed ? log_->drop_before(*needed) : log_->drop_up_to(floor);
-        auto dropped = co_await std::move(dropping);
-        CO_TRY(dropped);
+        CO_TRY(co_await std::move(dropping));
     }
     // Whole files go: the oldest entry kept says how far. It stays as the base of what follows.
     // Who joins a node that keeps much more for itself gets a snapshot, not all of that.
@@ -472,8 +470,7 @@ Task<Result<void>> Driver::replace(Tail at, Members members) {
     if (failed_ || stopping_) co_return fail(Code::kUnavailable, "the node stops");
     // The state is replaced before the log: after a crash in between, start() recognizes a state
     // that is ahead of its log.
-    auto placed = co_await machine_->install();
-    CO_TRY(placed);
+    CO_TRY(co_await machine_->install());
     fitness_.trust(core_.get());  // at once: a doubt from here on is of the new state, and stands
     auto emptied = co_await log_->reset(at);
     while (!emptied && emptied.error().code == Code::kNoSpace) {  // there is no way back

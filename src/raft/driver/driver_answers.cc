@@ -189,8 +189,7 @@ Task<Result<void>> Driver::change_members(Members next) {
     }
     auto at = core_->propose_membership(next);
     CO_TRY(at);
-    auto done = co_await wait_for(*at);
-    CO_TRY(done);
+    CO_TRY(co_await wait_for(*at));
     co_return Result<void>{};
 }
 

@@ -57,9 +57,8 @@ Task<Result<void>> remove_from_store(const ReconcileContext* context, shards::St
         if (time_slice.is_over()) co_await time_slice.renew_after(1);
         const auto first = std::exchange(next, next + std::min(at_once, blobs->end() - next));
         std::vector<BlobId> some(first, next);
-        const auto found = co_await store->shards_of(std::move(some));
-        CO_TRY(found);
-        for (const shards::ShardInfo& shard : *found) here.push_back(shard.id);
+        CO_TRY_ASSIGN(const auto found, co_await store->shards_of(std::move(some)));
+        for (const shards::ShardInfo& shard : found) here.push_back(shard.id);
     }
     std::vector<shards::ShardId> going;
     for (const shards::ShardId& shard : here) {

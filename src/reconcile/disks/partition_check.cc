@@ -96,13 +96,11 @@ Task<Result<bool>> PartitionCheck::compare(std::uint16_t partition,
         if (!has_more) return {};
         return meta::ids_in(view, meta::Table::kGarbage, partition, {}, kMostGarbageSetAside);
     };
-    auto garbage = co_await kv::read(&context_->control->pool, std::move(work));
-    CO_TRY(garbage);
+    CO_TRY_ASSIGN(auto garbage, co_await kv::read(&context_->control->pool, std::move(work)));
     ShardSum rest;
-    if (!garbage->empty()) {
-        const auto found = co_await context_->shards->shards_of(std::move(*garbage));
-        CO_TRY(found);
-        for (const shards::ShardInfo& shard : *found) rest -= ShardSum::of(shard);
+    if (!garbage.empty()) {
+        CO_TRY_ASSIGN(const auto found, co_await context_->shards->shards_of(std::move(garbage)));
+        for (const shards::ShardInfo& shard : found) rest -= ShardSum::of(shard);
     }
     if (!is_summed(partition)) co_return fail(Code::kPrecondition, "the count has begun anew");
     rest += context_->shards->sum_of(partition);

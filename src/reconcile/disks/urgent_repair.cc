@@ -110,9 +110,8 @@ Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* ro
     }
     const std::size_t pages = search->is_for_risk ? kPagesAtRisk : kPagesOfOthers;
     for (std::size_t counted = 0; counted < pages;) {
-        auto fillings = co_await next_page(search, round);
-        CO_TRY(fillings);
-        const std::vector<bool> done = co_await runtime::when_all(std::move(*fillings));
+        CO_TRY_ASSIGN(auto fillings, co_await next_page(search, round));
+        const std::vector<bool> done = co_await runtime::when_all(std::move(fillings));
         const bool has_failed = std::ranges::count(done, false) > 0;
         counted += done.empty() || has_failed ? 1 : 0;
         round->pass.note_look();
@@ -130,8 +129,7 @@ Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* ro
 }
 
 Task<Result<UrgentRepair::Fillings>> UrgentRepair::next_page(Search* search, Walker::Round* round) {
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     auto work = [&] { return view.degraded(search->after, kDegradedPage); };
     auto read = co_await kv::read(&context_->control->pool, work);
     CO_TRY_ASSIGN(const auto blobs, read);

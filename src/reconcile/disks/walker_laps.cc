@@ -135,8 +135,7 @@ class Walker::Laps {
 
     // Their rows are read again: they would not fit the memory, and may have changed.
     Task<Result<Jobs>> take_oldest() {
-        auto viewed = co_await context_->metadata->view();
-        CO_TRY_ASSIGN(const meta::View view, viewed);
+        CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
         const auto read = [this, &view] {
             std::vector<Result<std::optional<proto::Blob>>> found;
             while (found.size() < std::min(kBatch, lap_.size())) {

@@ -34,13 +34,11 @@ erasure::Slots slots_in_place(const Remains& remains) {
 
 Task<Result<void>> read_to_end(objects::ReadPath* reader, meta::View view, meta::BlobEntry blob,
                                Pass* pass) {
-    auto opened = co_await reader->open_blob(std::move(view), std::move(blob));
-    CO_TRY(opened);
+    CO_TRY_ASSIGN(auto opened, co_await reader->open_blob(std::move(view), std::move(blob)));
     while (true) {
-        auto piece = co_await (*opened)->next();
-        CO_TRY(piece);
+        CO_TRY_ASSIGN(auto piece, co_await opened->next());
         pass->note_look();
-        if (piece->empty()) co_return Result<void>{};
+        if (piece.empty()) co_return Result<void>{};
     }
 }
 
@@ -56,8 +54,7 @@ struct Losses::Session {
 };
 
 Task<Result<std::uint64_t>> Losses::accept(VersionPlace place, meta::Group* through) {
-    auto found = co_await find_lost(context_, std::move(place));
-    CO_TRY_ASSIGN(const LostVersion lost, found);
+    CO_TRY_ASSIGN(const LostVersion lost, co_await find_lost(context_, std::move(place)));
     if (lost.accepted_ms != 0) co_return lost.accepted_ms;
     proto::Command command;
     lost.name_in(command.mutable_accept_loss());
@@ -65,8 +62,8 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place, meta::Group* thro
         if (!part.is_lost) continue;
         command.mutable_accept_loss()->add_blob_ids(std::string(part.remains.entry.id.view()));
     }
-    auto proposed = co_await meta::either(through, context_->metadata)->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::either(through, context_->metadata)->propose(std::move(command)));
     CO_TRY(outcome_of(answer));
     co_return answer.modified_ms();
 }
@@ -74,8 +71,7 @@ Task<Result<std::uint64_t>> Losses::accept(VersionPlace place, meta::Group* thro
 Task<Result<PutBackStep>> Losses::begin_put_back(VersionPlace place, std::uint64_t file_bytes,
                                                  std::optional<crypto::Key256> clients,
                                                  proto::Caller caller) {
-    auto found = co_await find_lost(context_, std::move(place));
-    CO_TRY_ASSIGN(LostVersion lost, found);
+    CO_TRY_ASSIGN(LostVersion lost, co_await find_lost(context_, std::move(place)));
     if (file_bytes != lost.version.size()) {
         co_return fail(Code::kPrecondition,
                        fmt::format("the file is not this version: it has {} bytes and not {}",
@@ -164,14 +160,12 @@ Task<Result<void>> Losses::look_at_next() {
         damaged_.clear();
         damaged_since_ = context_->now();
     }
-    auto asked = co_await remains_of(context_, view, std::move(blobs));
-    CO_TRY(asked);
+    CO_TRY_ASSIGN(auto asked, co_await remains_of(context_, view, std::move(blobs)));
     std::vector<const Remains*> found;
-    for (const Remains& remains : *asked) {
+    for (const Remains& remains : asked) {
         if (context_->is_stopping()) break;
-        auto noted = co_await note_if_found(view, &remains);
-        CO_TRY(noted);
-        if (*noted) found.push_back(&remains);
+        CO_TRY_ASSIGN(auto noted, co_await note_if_found(view, &remains));
+        if (noted) found.push_back(&remains);
     }
     if (!found.empty()) (void)co_await context_->pause(kHeardWithinMs);
     for (const Remains* remains : found) co_await hasten_repair(remains);
@@ -194,8 +188,8 @@ Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains
     }
     proto::Command command;
     command.mutable_found_blob()->set_blob_id(std::string(id.view()));
-    auto proposed = co_await context_->metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await context_->metadata->propose(std::move(command)));
     CO_TRY(outcome_of(answer));
     LOG_WARN("objects", "blob {} was lost, and can be read again", id.hex());
     co_return true;

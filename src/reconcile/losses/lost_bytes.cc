@@ -34,10 +34,9 @@ class LostBytesOfNode final : public LostBytes {
     static constexpr std::size_t kAtOnce = 16;  // each holds a piece
 
     Task<Result<std::vector<objects::ByteRange>>> find_parts(VersionPlace place) {
-        auto found = co_await find_lost(context_, std::move(place));
-        CO_TRY(found);
+        CO_TRY_ASSIGN(auto found, co_await find_lost(context_, std::move(place)));
         std::vector<objects::ByteRange> ranges;
-        for (const LostVersion::Part& part : found->parts) {
+        for (const LostVersion::Part& part : found.parts) {
             if (part.is_lost) ranges.push_back({part.offset, part.row.size()});
         }
         co_return ranges;
@@ -45,14 +44,13 @@ class LostBytesOfNode final : public LostBytes {
 
     Task<Result<void>> put_back_here(VersionPlace place, OtherCopy copy, proto::Caller caller,
                                      keys::KeyRing* ring) {
-        auto found = co_await find_lost(context_, std::move(place), copy.only_part_at);
-        CO_TRY(found);
+        CO_TRY_ASSIGN(auto found,
+                      co_await find_lost(context_, std::move(place), copy.only_part_at));
         CO_TRY_ASSIGN(const bool encrypts_all, ring->encrypts_all(context_->metadata->here()));
         if (encrypts_all) {
-            auto prepared = co_await ring->prepare(context_->metadata->here());
-            CO_TRY(prepared);
+            CO_TRY(co_await ring->prepare(context_->metadata->here()));
         }
-        PutBack job(context_, std::move(*found), std::nullopt, std::move(caller));
+        PutBack job(context_, std::move(found), std::nullopt, std::move(caller));
         job.feed().take_from(&copy);
         co_await places_.acquire(1);
         auto done = co_await job.run();

@@ -139,9 +139,9 @@ Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, m
     auto work = [&view, context, &blobs] {
         return survey_remains(view, context->node->options, blobs);
     };
-    auto surveyed = co_await runtime::run_blocking(&context->control->pool, std::move(work),
-                                                   runtime::WorkKind::kBackground);
-    CO_TRY_ASSIGN(RemainsSurvey survey, surveyed);
+    CO_TRY_ASSIGN(RemainsSurvey survey,
+                  co_await runtime::run_blocking(&context->control->pool, std::move(work),
+                                                 runtime::WorkKind::kBackground));
     std::vector<Task<std::vector<objects::Holding>>> asking;
     asking.reserve(survey.members.size());
     for (const base::DiskId& disk : survey.members) {
@@ -157,19 +157,17 @@ Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, m
 
 Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlace place,
                                     std::optional<std::uint64_t> only_part_at) {
-    auto viewed = co_await context->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context->metadata->view());
     std::vector<meta::BlobEntry> blobs;
     auto work = [&view, &place, only_part_at, &blobs] {
         return read_version(view, place, only_part_at, &blobs);
     };
-    auto read = co_await runtime::run_blocking(&context->control->pool, std::move(work),
-                                               runtime::WorkKind::kBackground);
-    CO_TRY_ASSIGN(LostVersion lost, read);
-    auto asked = co_await remains_of(context, view, std::move(blobs));
-    CO_TRY(asked);
+    CO_TRY_ASSIGN(LostVersion lost,
+                  co_await runtime::run_blocking(&context->control->pool, std::move(work),
+                                                 runtime::WorkKind::kBackground));
+    CO_TRY_ASSIGN(auto asked, co_await remains_of(context, view, std::move(blobs)));
     for (std::size_t i = 0; i < lost.parts.size(); ++i) {
-        lost.parts[i].remains = std::move((*asked)[i]);
+        lost.parts[i].remains = std::move(asked[i]);
     }
     CO_TRY(judge_parts(view, &lost));
     co_return lost;

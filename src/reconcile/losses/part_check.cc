@@ -18,8 +18,7 @@ using runtime::Task;
 
 Task<Result<void>> PartSource::next_piece() {
     const objects::ByteRange range{left_.offset, std::min(left_.length, FileFeed::kPieceBytes)};
-    auto fetched = co_await feed_->fetch(range);
-    CO_TRY_ASSIGN(piece_, fetched);
+    CO_TRY_ASSIGN(piece_, co_await feed_->fetch(range));
     at_ = 0;
     left_ = {left_.offset + range.length, left_.length - range.length};
     auto work = [this] {
@@ -39,8 +38,7 @@ Task<Result<std::size_t>> PartSource::read(base::MutableBytes out) {
     while (filled < out.size()) {
         if (at_ == piece_.size()) {
             if (left_.length == 0) break;
-            auto got = co_await next_piece();
-            CO_TRY(got);
+            CO_TRY(co_await next_piece());
         }
         const std::size_t n = std::min(out.size() - filled, piece_.size() - at_);
         std::ranges::copy(base::as_bytes(piece_).subspan(at_, n), out.subspan(filled).begin());
@@ -86,8 +84,7 @@ Task<Result<PieceMarks>> PartCheck::run(FileFeed* feed, std::optional<crypto::Ke
     }
     HashedSource hashed(sealed ? static_cast<objects::BodySource*>(&*sealed) : &plain);
     auto reading = is_compressed ? read_to_end(&hashed) : read_through(&hashed);
-    auto read = co_await std::move(reading);
-    CO_TRY(read);
+    CO_TRY(co_await std::move(reading));
     CO_TRY(verdict(hashed.take_hash()));
     co_return marks;
 }
@@ -97,13 +94,11 @@ Task<Result<void>> PartCheck::read_through(objects::BodySource* stored) {
     base::Buffer buffer(shape.body_length(0));
     for (std::uint32_t stripe = 0; stripe < shape.stripes(); ++stripe) {
         const base::MutableBytes bytes = buffer.spare().first(shape.body_length(stripe));
-        auto got = co_await stored->read(bytes);
-        CO_TRY(got);
-        if (*got != bytes.size()) {
+        CO_TRY_ASSIGN(auto got, co_await stored->read(bytes));
+        if (got != bytes.size()) {
             co_return fail(Code::kCorrupt, "a part is not as long as its blob");
         }
-        auto compared = co_await compare_stripe(stripe, bytes);
-        CO_TRY(compared);
+        CO_TRY(co_await compare_stripe(stripe, bytes));
     }
     co_return Result<void>{};
 }
@@ -111,9 +106,8 @@ Task<Result<void>> PartCheck::read_through(objects::BodySource* stored) {
 Task<Result<void>> PartCheck::read_to_end(objects::BodySource* plain) {
     base::Buffer buffer(shards::kSliceBytes);
     while (true) {
-        auto got = co_await plain->read(buffer.spare());
-        CO_TRY(got);
-        if (*got == 0) co_return Result<void>{};
+        CO_TRY_ASSIGN(auto got, co_await plain->read(buffer.spare()));
+        if (got == 0) co_return Result<void>{};
     }
 }
 

@@ -14,21 +14,18 @@ using runtime::Task;
 Task<Result<void>> PutBack::run() {
     std::vector<std::pair<const Part*, PieceMarks>> to_store;
     for (const Part& part : lost_.parts) {
-        auto key = co_await key_of(&part);
-        CO_TRY(key);
+        CO_TRY_ASSIGN(auto key, co_await key_of(&part));
         PartCheck check(context_, &lost_, &part);
-        auto checked = co_await check.run(&feed_, *key);
-        CO_TRY(checked);
-        if (part.is_lost) to_store.emplace_back(&part, std::move(*checked));
+        CO_TRY_ASSIGN(auto checked, co_await check.run(&feed_, key));
+        if (part.is_lost) to_store.emplace_back(&part, std::move(checked));
     }
     is_checked_ = true;
     for (auto& [part, marks] : to_store) {
-        auto stored = co_await store(part, &marks);
-        CO_TRY(stored);
-        auto committed = co_await commit(part, &*stored);
+        CO_TRY_ASSIGN(auto stored, co_await store(part, &marks));
+        auto committed = co_await commit(part, &stored);
         // After an unknown outcome the new blob may be the one that counts; else it is an orphan.
         if (!committed && committed.error().code != Code::kUnknownOutcome) {
-            co_await context_->data_path->discard(std::move(*stored));
+            co_await context_->data_path->discard(std::move(stored));
         }
         CO_TRY(committed);
         done_ += {1, part->row.size()};
@@ -43,8 +40,7 @@ Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
     if (!part->remains.entry.blob.has_seal()) co_return std::nullopt;
     const keys::KeyRing* const keys = context_->node->options.keys;
     if (keys == nullptr) co_return fail(Code::kCorrupt, "a body is encrypted");
-    auto viewed = co_await context_->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     const auto named = base::BlobId::from_bytes(part->row.blob_id());
     CO_TRY_ASSIGN(const auto found, view.find_blob(named.value_or(base::BlobId{})));
     if (!found) co_return fail(Code::kConflict, "the version has been deleted meanwhile");
@@ -59,20 +55,18 @@ Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
         if (!opened) co_return fail(Code::kDenied, "this version is encrypted with another key");
         co_return *opened;
     }
-    const auto unlocked = co_await keys->unlock(view, seal.master(), seal.version());
-    CO_TRY(unlocked);
+    CO_TRY(co_await keys->unlock(view, seal.master(), seal.version()));
     CO_TRY_ASSIGN(const crypto::Key256 key, keys->open(view, seal, nullptr));
     co_return key;
 }
 
 // What was not encrypted is now, if the cluster has begun to encrypt everything since.
 Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
-    auto key = co_await key_of(part);
-    CO_TRY(key);
+    CO_TRY_ASSIGN(auto key, co_await key_of(part));
     const proto::Blob& old = part->remains.entry.blob;
     const keys::KeyRing* const keys = context_->node->options.keys;
     bool gets_key = false;
-    if (!*key && keys != nullptr) {
+    if (!key && keys != nullptr) {
         CO_TRY_ASSIGN(gets_key, keys->encrypts_all(context_->metadata->here()));
     }
     std::vector<crypto::Digest> none;
@@ -81,13 +75,13 @@ Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* m
     if (old.has_compressed()) {                      // apply compares the hashes
         const auto mode = old.compressed().may_be_encrypted() ? proto::Compression::ALSO_ENCRYPTED
                                                               : proto::Compression::ON;
-        const keys::Sealer* const by = *key || gets_key ? &sealer : nullptr;
+        const keys::Sealer* const by = key || gets_key ? &sealer : nullptr;
         auto repacked = co_await context_->data_path->store(&plain, part->row.size(), by, mode);
         co_return repacked;
     }
     std::optional<objects::SealingSource> sealed;
-    if (*key) {
-        sealed.emplace(&plain, **key, part->row.size(), &context_->control->pool,
+    if (key) {
+        sealed.emplace(&plain, *key, part->row.size(), &context_->control->pool,
                        objects::Lease(context_->data_path->memory().bodies()));
     }
     objects::BodySource* const source =
@@ -112,11 +106,10 @@ Task<Result<void>> PutBack::commit(const Part* part, objects::StoredBody* body) 
         *put.mutable_replace()->mutable_by() = *body->blob;
         put.mutable_replace()->set_is_repacked(part->remains.entry.blob.has_compressed());
         put.set_goes_on(done_.blobs > 0);
-        auto proposed = co_await context_->metadata->propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        CO_TRY_ASSIGN(const proto::Answer answer,
+                      co_await context_->metadata->propose(std::move(command)));
         if (answer.status() != proto::Answer::LAYOUT_CHANGED) co_return outcome_of(answer);
-        auto followed = co_await context_->data_path->follow_layout(*body);
-        CO_TRY_ASSIGN(*body, followed);
+        CO_TRY_ASSIGN(*body, co_await context_->data_path->follow_layout(*body));
     }
     co_return fail(Code::kUnavailable, "the layout changes all the time");
 }

@@ -304,9 +304,9 @@ Task<Result<RiskPage>> RiskSurvey::next_page(VersionPlace after) {
         return Surveyor(&view, context_->node->options.founder, context_->node->options.keys)
             .run(after);
     };
-    auto surveyed = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
-                                                   runtime::WorkKind::kBackground);
-    CO_TRY_ASSIGN(Survey survey, surveyed);
+    CO_TRY_ASSIGN(Survey survey,
+                  co_await runtime::run_blocking(&context_->control->pool, std::move(work),
+                                                 runtime::WorkKind::kBackground));
     auto asked = co_await ask_holders(context_, view, std::move(survey));
     CO_TRY(asked);
     std::erase_if(asked->unsafe,
@@ -323,12 +323,11 @@ Task<Result<std::vector<Risk>>> RiskSurvey::risks_of(std::vector<VersionPlace> p
             return Surveyor(&view, context_->node->options.founder, context_->node->options.keys)
                 .run_for(rest);
         };
-        auto surveyed = co_await runtime::run_blocking(&context_->control->pool, std::move(work),
-                                                       runtime::WorkKind::kBackground);
-        CO_TRY(surveyed);
-        auto asked = co_await ask_holders(context_, view, std::move(*surveyed));
-        CO_TRY(asked);
-        for (const VersionRisk& one : asked->unsafe) risks.push_back(one.risk);
+        CO_TRY_ASSIGN(auto surveyed,
+                      co_await runtime::run_blocking(&context_->control->pool, std::move(work),
+                                                     runtime::WorkKind::kBackground));
+        CO_TRY_ASSIGN(auto asked, co_await ask_holders(context_, view, std::move(surveyed)));
+        for (const VersionRisk& one : asked.unsafe) risks.push_back(one.risk);
     }
     co_return risks;
 }

@@ -155,8 +155,7 @@ Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, Runner runner,
         }
         return file;
     };
-    auto opened = co_await runner.run(std::move(open));
-    CO_TRY_ASSIGN(auto file, std::move(opened));
+    CO_TRY_ASSIGN(auto file, co_await runner.run(std::move(open)));
     co_return make_file(std::move(file), std::move(runner), std::move(drive));
 }
 

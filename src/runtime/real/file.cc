@@ -316,8 +316,7 @@ Task<Result<std::size_t>> read_at(FilePtr file, BlockingPool* pool, std::uint64_
     auto read_rest = [file, offset, out, have] {
         return file->read(offset + have, out.subspan(have));
     };
-    auto rest = co_await run_blocking(pool, std::move(read_rest));
-    CO_TRY_ASSIGN(const std::size_t more, std::move(rest));
+    CO_TRY_ASSIGN(const std::size_t more, co_await run_blocking(pool, std::move(read_rest)));
     co_return have + more;
 }
 

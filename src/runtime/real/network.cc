@@ -190,8 +190,8 @@ Task<Result<std::unique_ptr<Stream>>> connect_plain(LoopExecutor loop,
         co_return make_plain_stream(std::make_shared<Connection>(
             socket_of(loop, std::move(connected_fd)), std::move(ticker)));
     }
-    auto connected = co_await connect_socket(loop, std::move(ticker), std::move(address), deadline);
-    CO_TRY_ASSIGN(auto connection, std::move(connected));
+    CO_TRY_ASSIGN(auto connection,
+                  co_await connect_socket(loop, std::move(ticker), std::move(address), deadline));
     co_return make_plain_stream(std::move(connection));
 }
 
@@ -380,14 +380,13 @@ Task<Result<std::unique_ptr<Stream>>> RealNetwork::connect_node(std::string addr
                                                                 Time deadline) {
     CO_TRY_ASSIGN(SSL_CTX* const context, node_context(tls));
     SslPtr ssl = call_node(context);
-    auto found = co_await addresses_of_node(std::move(address), deadline);
-    CO_TRY(found);
+    CO_TRY_ASSIGN(auto found, co_await addresses_of_node(std::move(address), deadline));
     Result<ConnectionPtr> connected = fail(Code::kNotFound, "it has no address");
-    for (std::size_t i = 0; i < found->size() && !connected; ++i) {
+    for (std::size_t i = 0; i < found.size() && !connected; ++i) {
         const Time now = steady_now();
-        const auto left = static_cast<std::int64_t>(found->size() - i);
+        const auto left = static_cast<std::int64_t>(found.size() - i);
         auto tried =
-            co_await connect_socket(loop_, ticker_, (*found)[i], now + (deadline - now) / left);
+            co_await connect_socket(loop_, ticker_, found[i], now + (deadline - now) / left);
         if (tried || i == 0) connected = std::move(tried);  // the first error says most
     }
     CO_TRY(connected);

@@ -180,9 +180,8 @@ TEST(RealNetwork, DeadlineAndCloseEndAPendingRead) {
 
 Task<Result<std::unique_ptr<Stream>>> connect_tls(World* world, std::string address,
                                                   TlsTarget target) {
-    auto plain = co_await world->network.connect(std::move(address), Time::never());
-    CO_TRY(plain);
-    co_return co_await world->network.start_tls(std::move(*plain), std::move(target),
+    CO_TRY_ASSIGN(auto plain, co_await world->network.connect(std::move(address), Time::never()));
+    co_return co_await world->network.start_tls(std::move(plain), std::move(target),
                                                 world->clock.now() + seconds(60));
 }
 

@@ -174,8 +174,7 @@ Task<Result<std::size_t>> read_tls(TlsPtr on, MutableBytes out) {
     if (std::exchange(on->may_be_plain_http, false)) co_await refuse_plain_http(on);
     std::size_t n = 0;
     auto call = [&n, out](SSL* ssl) { return SSL_read_ex(ssl, out.data(), out.size(), &n); };
-    auto done = co_await drive(on, call);
-    CO_TRY_ASSIGN(const bool more, std::move(done));
+    CO_TRY_ASSIGN(const bool more, co_await drive(on, call));
     if (!more) co_return std::size_t{0};
     if (SSL_has_pending(on->ssl.get()) == 1) n += read_on(*on, out.subspan(n));
     co_return n;
@@ -185,8 +184,7 @@ Task<Result<void>> write_piece(TlsPtr on, Bytes piece) {
     if (piece.empty()) co_return Result<void>();
     std::size_t n = 0;
     auto call = [&n, piece](SSL* ssl) { return SSL_write_ex(ssl, piece.data(), piece.size(), &n); };
-    auto done = co_await drive(on, call);
-    CO_TRY_ASSIGN(const bool open, std::move(done));
+    CO_TRY_ASSIGN(const bool open, co_await drive(on, call));
     if (!open) co_return fail(Code::kClosed, "TLS: the peer has closed");
     HAMSTER_ASSERT(n == piece.size(), n, piece.size());
     co_return Result<void>();
@@ -233,8 +231,7 @@ Task<Result<void>> write_tls(TlsPtr on, std::vector<Bytes> pieces) {
 }
 
 Task<Result<void>> shake_hands(TlsPtr on) {
-    auto done = co_await drive(on, SSL_do_handshake);
-    CO_TRY_ASSIGN(const bool open, std::move(done));
+    CO_TRY_ASSIGN(const bool open, co_await drive(on, SSL_do_handshake));
     if (!open) co_return fail(Code::kClosed, "TLS: the peer has closed");
     co_return Result<void>();
 }
@@ -292,8 +289,7 @@ std::unique_ptr<Stream> make_tls_stream(ConnectionPtr connection, SslPtr ssl) {
 
 Task<Result<std::unique_ptr<Stream>>> handshake(ConnectionPtr connection, SslPtr ssl) {
     auto on = std::make_shared<TlsConnection>(std::move(connection), std::move(ssl));
-    auto done = co_await shake_hands(on);
-    CO_TRY(std::move(done));
+    CO_TRY(co_await shake_hands(on));
     co_return std::make_unique<TlsStream>(std::move(on));
 }
 

@@ -161,8 +161,7 @@ Task<Result<std::size_t>> read_from(NetworkState* net, ConnectionPtr on, std::si
                                     MutableBytes out) {
     draw_resets(*net, on, side, 1 - side);
     if (on->ends[side].tls != nullptr && !on->ends[side].shaken) {
-        auto shaken = co_await shake_hands(net, on, side);
-        CO_TRY(std::move(shaken));
+        CO_TRY(co_await shake_hands(net, on, side));
     }
     for (;;) {
         if (auto error = obstacle(*net, *on, side)) co_return std::unexpected(*error);
@@ -197,8 +196,7 @@ Task<Result<void>> write_to(NetworkState* net, ConnectionPtr on, std::size_t sid
                             std::vector<Bytes> pieces) {
     draw_resets(*net, on, side, side);
     if (on->ends[side].tls != nullptr && !on->ends[side].shaken) {
-        auto shaken = co_await shake_hands(net, on, side);
-        CO_TRY(std::move(shaken));
+        CO_TRY(co_await shake_hands(net, on, side));
     }
     for (const Bytes whole : pieces) {
         Bytes rest = whole;

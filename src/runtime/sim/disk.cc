@@ -152,8 +152,7 @@ Task<Result<void>> extend_file(HandlePtr handle, std::uint64_t offset, std::uint
     const std::uint64_t size = handle->node->file.cached().size();
     if (zeroed && offset < size) {
         FileChange hole{FileChange::Kind::kPunch, offset, length, {}};
-        auto punched = co_await change_file(handle, std::move(hole), "allocate");
-        CO_TRY(punched);
+        CO_TRY(co_await change_file(handle, std::move(hole), "allocate"));
     }
     FileChange growth{FileChange::Kind::kTruncate, std::max(size, offset + length), 0, {}};
     auto grown = co_await change_file(handle, std::move(growth), "allocate");
@@ -203,8 +202,7 @@ Task<Result<void>> write_through(HandlePtr handle, std::uint64_t offset, std::ve
 Task<Result<TimedWrite>> write_and_time(HandlePtr handle, std::uint64_t offset, Bytes block) {
     TimedWrite timed;
     std::vector<Bytes> pieces{block};
-    auto written = co_await write_through(std::move(handle), offset, std::move(pieces), &timed);
-    CO_TRY(written);
+    CO_TRY(co_await write_through(std::move(handle), offset, std::move(pieces), &timed));
     co_return timed;
 }
 

@@ -269,8 +269,7 @@ class SimDriveFile final : public File {
 
 Task<Result<std::unique_ptr<File>>> as_file_of(std::shared_ptr<SimDrive> drive,
                                                Task<Result<std::unique_ptr<File>>> opening) {
-    auto opened = co_await drive->call(std::move(opening));
-    CO_TRY_ASSIGN(auto file, opened);
+    CO_TRY_ASSIGN(auto file, co_await drive->call(std::move(opening)));
     co_return std::make_unique<SimDriveFile>(std::move(drive), std::move(file));
 }
 
@@ -308,8 +307,7 @@ class SimDrives final : public Drives {
         stuck_.erase(path);
         if (create && !volume->is_dead() && !volume->state()->disk->find(inside)) {
             const auto whole = make_disk(volume->state()->disk);
-            auto made = co_await make_durably(whole.get(), inside);
-            CO_TRY(made);
+            CO_TRY(co_await make_durably(whole.get(), inside));
         }
         if (volume->is_dead())
             co_return fail(Code::kIo, Reason::kDeviceError, path + ": the simulated disk is dead");

@@ -111,8 +111,7 @@ Task<Result<void>> reach(std::shared_ptr<NetworkState> net, std::string from, st
 
 Task<Result<std::unique_ptr<Stream>>> connect_to(std::shared_ptr<NetworkState> net, Caller caller,
                                                  std::string address, Time deadline) {
-    auto reached = co_await reach(net, caller.machine, address, deadline);
-    CO_TRY(std::move(reached));
+    CO_TRY(co_await reach(net, caller.machine, address, deadline));
     SimListener* const listener = net->find_listener(address);
     auto connection = std::make_shared<Connection>();
     const bool for_nodes = caller.tls != nullptr;
@@ -132,8 +131,7 @@ Task<Result<std::unique_ptr<Stream>>> connect_to(std::shared_ptr<NetworkState> n
     net->trace("connected", caller.incarnation);
     auto stream = make_stream(net, connection, 0);
     if (for_nodes) {
-        auto shaken = co_await begin_handshake(net.get(), connection, deadline);
-        CO_TRY(std::move(shaken));
+        CO_TRY(co_await begin_handshake(net.get(), connection, deadline));
     }
     co_return stream;
 }

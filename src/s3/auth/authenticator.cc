@@ -308,8 +308,7 @@ runtime::Task<S3Result<std::unique_ptr<Authenticated>>> Authenticator::verify(
     if (is_signed) {
         auto proving =
             is_version_2(*head) ? prove_v2(head, address, &proof) : prove_v4(head, &proof);
-        auto proved = co_await std::move(proving);
-        CO_TRY(proved);
+        CO_TRY(co_await std::move(proving));
     } else {
         CO_TRY(accept_anonymous(*head, proof));
     }
@@ -351,8 +350,7 @@ runtime::Task<S3Result<VerifiedSession>> Authenticator::verify_head(RequestHead*
     }
     Credential key;
     Proof proof{.key = &key};
-    auto proved = co_await prove_v4(head, &proof);
-    CO_TRY(proved);
+    CO_TRY(co_await prove_v4(head, &proof));
     co_return VerifiedSession(std::move(key));
 }
 
@@ -363,8 +361,7 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_call(RequestHead he
     if (!is_signed) co_return refuse(ErrorCode::kAccessDenied);
     if (is_version_2(head)) co_return refuse_v2();
     Proof proof;
-    auto proved = co_await prove_v4(&head, &proof, &body);
-    CO_TRY(proved);
+    CO_TRY(co_await prove_v4(&head, &proof, &body));
     VerifiedQuery query;
     query.identity_ = std::move(proof.identity);
     query.service_ = proof.seed.scope.service;
@@ -397,8 +394,8 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
 }
 
 runtime::Task<Result<bool>> Authenticator::still_holds(const Identity* signer) {
-    auto found = co_await credentials_->find(signer->access_key_id);
-    CO_TRY_ASSIGN(const std::optional<Credential> key, found);
+    CO_TRY_ASSIGN(const std::optional<Credential> key,
+                  co_await credentials_->find(signer->access_key_id));
     co_return key && !key->has_ended && key->identity.user == signer->user &&
         key->identity.root_print == signer->root_print &&
         rights_of(key->identity).stop_mark == rights_of(*signer).stop_mark;
@@ -447,8 +444,7 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_query(RequestHead h
     query.identity_ = Identity::anonymous();
     if (is_signed) {
         Proof proof;
-        auto proved = co_await prove_v4(&head, &proof, &body);
-        CO_TRY(proved);
+        CO_TRY(co_await prove_v4(&head, &proof, &body));
         query.identity_ = std::move(proof.identity);
         query.service_ = proof.seed.scope.service;
     }

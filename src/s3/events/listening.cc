@@ -202,10 +202,9 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
         if (!view) co_return std::unexpected(from_error(view.error()));
         CO_TRY(authorize_service(context, *view, *request));
     } else {
-        auto opened = co_await ops::open_bucket(context, request);
-        CO_TRY(opened);
-        bucket = opened->bucket;
-        view = opened->view;
+        CO_TRY_ASSIGN(auto opened, co_await ops::open_bucket(context, request));
+        bucket = opened.bucket;
+        view = opened.view;
         CO_TRY(refuse_deaf_listener(context, *view, *request));
     }
     CO_TRY_ASSIGN(Wishes wishes, wishes_of(*request));

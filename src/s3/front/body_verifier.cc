@@ -179,13 +179,12 @@ runtime::Task<S3Result<std::size_t>> BodyVerifier::fill(base::MutableBytes out) 
     std::size_t filled = 0;
     while (filled < out.size() && !source_ended_) {
         const std::size_t piece = std::min(kLoopPiece, out.size() - filled);
-        auto n = co_await source_->read_some(out.subspan(filled, piece));
-        CO_TRY(n);
-        if (*n == 0) source_ended_ = true;
-        const base::Bytes fresh = out.subspan(filled, *n);
+        CO_TRY_ASSIGN(auto n, co_await source_->read_some(out.subspan(filled, piece)));
+        if (n == 0) source_ended_ = true;
+        const base::Bytes fresh = out.subspan(filled, n);
         for (crypto::Digest& digest : digests_) digest.update(fresh);
-        filled += *n;
-        bytes_ += *n;
+        filled += n;
+        bytes_ += n;
         const std::uint64_t most = meta::kMaxObjectPutBytes * (expected_.is_replica ? 3 : 1);
         if (bytes_ > expected_.max_bytes || bytes_ > most) {
             co_return refuse(ErrorCode::kEntityTooLarge);

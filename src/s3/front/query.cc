@@ -16,10 +16,9 @@ runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body, std::size
     std::string text;
     std::array<std::byte, 4096> piece{};
     while (text.size() <= limit) {
-        auto got = co_await body->read_some(piece);
-        CO_TRY(got);
-        if (*got == 0) co_return text;
-        text += base::as_text(base::Bytes(piece).first(*got));
+        CO_TRY_ASSIGN(auto got, co_await body->read_some(piece));
+        if (got == 0) co_return text;
+        text += base::as_text(base::Bytes(piece).first(got));
     }
     co_return refuse(ErrorCode::kEntityTooLarge, "This request is too large: it may have at most " +
                                                      std::to_string(limit / 1024) + " KiB.");

@@ -284,8 +284,7 @@ Reply Session::answer_ready_check() const {
 runtime::Task<S3Result<>> Session::measure_body(RequestHead* head, HttpBody* http) {
     const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
     if (!early.fits()) co_return refuse(ErrorCode::kSlowDown);
-    auto length = co_await http->measure(kMaxMeasuredBodyBytes);
-    CO_TRY_ASSIGN(head->content_length, length);
+    CO_TRY_ASSIGN(head->content_length, co_await http->measure(kMaxMeasuredBodyBytes));
     head->chunked = !head->content_length;
     if (!head->chunked) co_return S3Result<>();
     co_return refuse(
@@ -343,8 +342,7 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     const bool is_visit = is_a_visitor(*head, address);
     if (is_visit && !settings.console_url.empty()) co_return send_visitor_to(settings.console_url);
     if (needs_measuring(*head)) [[unlikely]] {
-        auto measured = co_await measure_body(head, http);
-        CO_TRY(measured);
+        CO_TRY(co_await measure_body(head, http));
     }
     auto verified = co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
     if (!verified && is_audited(*frontend_->context)) {
@@ -379,10 +377,9 @@ runtime::Task<S3Result<Reply>> Session::perform_for_website(Exchange* exchange, 
     if (head->method == "OPTIONS") {
         reply = co_await website::serve_preflight(context, address, exchange->cors);
     } else {
-        auto verified =
-            co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
-        CO_TRY(verified);
-        reply = co_await run_handler(exchange, verified->get(), http);
+        CO_TRY_ASSIGN(auto verified, co_await frontend_->authenticator->verify(
+                                         head, &address, exchange->request_id));
+        reply = co_await run_handler(exchange, verified.get(), http);
     }
     // Add no CORS headers: they would reveal that the bucket exists.
     if (!reply && reply.error().code == ErrorCode::kNoSuchWebsiteConfiguration)
@@ -416,8 +413,7 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
     if (!early.fits()) co_return refuse(ErrorCode::kSlowDown);
     FormReader form(http, boundary);
-    auto fields = co_await form.read_fields();
-    CO_TRY(fields);
+    CO_TRY(co_await form.read_fields());
     if (exchange->trace) exchange->trace->note_form(form.fields());
     auto stranger = stranger_of(*exchange, head, kPostObject.name);
     auto verified = co_await frontend_->authenticator->verify_form(
@@ -491,8 +487,7 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
     CO_TRY(place_->begin_work(request->identity()));
     const limit::Class work = class_of(request->operation(), request->head());
     if (!exchange->admission->try_enter(request->identity(), request->head(), work)) {
-        auto entered = co_await exchange->admission->wait();
-        CO_TRY(entered);
+        CO_TRY(co_await exchange->admission->wait());
     }
 
     std::optional<AwsChunkedSource> chunked;

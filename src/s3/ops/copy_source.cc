@@ -92,9 +92,9 @@ runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
                                                      const VerifiedRequest* request,
                                                      const CopySource* source) {
     const Question question{&kGetObject, source->bucket, source->key, source->version};
-    auto opened = co_await open_named_bucket(context, request, question,
-                                             "x-amz-source-expected-bucket-owner");
-    CO_TRY_ASSIGN(BucketAccess access, opened);
+    CO_TRY_ASSIGN(BucketAccess access,
+                  co_await open_named_bucket(context, request, question,
+                                             "x-amz-source-expected-bucket-owner"));
     if (!can_be_in(access.bucket, source->version_id)) {
         co_return invalid_argument(kCopySourceHeader,
                                    request->header(kCopySourceHeader).value_or(""),

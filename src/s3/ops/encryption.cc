@@ -318,8 +318,7 @@ bool asks_for_encryption(const RequestHead& head) {
 Task<S3Result<NewEncryption>> copy_encryption(Context* context, const RequestHead* head,
                                               const BucketAccess* target,
                                               const proto::Encryption* source) {
-    auto made = co_await new_encryption(context, head, target);
-    CO_TRY_ASSIGN(NewEncryption encryption, made);
+    CO_TRY_ASSIGN(NewEncryption encryption, co_await new_encryption(context, head, target));
     if (encryption.sealer || source->kind() == proto::Encryption::NONE) co_return encryption;
     const auto prepared = co_await context->keys->prepare(target->view);
     if (!prepared) co_return std::unexpected(key_error(*context, target->view, prepared.error()));

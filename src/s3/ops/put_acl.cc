@@ -41,8 +41,8 @@ runtime::Task<S3Result<Reply>> put_object_acl(Context* context, const BucketAcce
     const auto id = base::VersionId::from_bytes(version->version_id());
     put.set_version_id(std::string(id.value_or(base::VersionId{}).view()));
     *put.mutable_acl() = std::move(acl);
-    auto committed = co_await commit(context, access->request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome,
+                  co_await commit(context, access->request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;
     add_version_header(reply, *version, access->bucket);
@@ -54,11 +54,9 @@ runtime::Task<S3Result<Reply>> put_object_acl(Context* context, const BucketAcce
 runtime::Task<S3Result<Reply>> put_acl(Context* context, const VerifiedRequest* request,
                                        RequestBody* body) {
     CO_TRY_ASSIGN(const auto id, requested_version(request->head()));
-    auto opened = co_await precheck_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
-    auto text = co_await read_all(body, kMaxAclBytes);
-    CO_TRY(text);
-    const SentFacts sent = facts_of_acl(*text, access.view);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await precheck_bucket(context, request));
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxAclBytes));
+    const SentFacts sent = facts_of_acl(text, access.view);
     CO_TRY(access.authorize_with(sent));
     std::optional<proto::Version> version;
     if (!request->key().empty()) {
@@ -67,7 +65,7 @@ runtime::Task<S3Result<Reply>> put_acl(Context* context, const VerifiedRequest* 
     const AclOwners whose{
         version ? owner_in(access.bucket, version->owner()) : access.bucket.owner(),
         access.bucket.owner()};
-    CO_TRY_ASSIGN(proto::Acl acl, wanted_acl(request->head(), *text, access.view, whose));
+    CO_TRY_ASSIGN(proto::Acl acl, wanted_acl(request->head(), text, access.view, whose));
     if (!access.bucket.has_acls()) {
         const bool is_the_same = acl.grants_size() > 0 && !is_shared(acl, whose.owner) &&
                                  acl.grants(0).permission() == proto::Acl::FULL_CONTROL;

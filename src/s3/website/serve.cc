@@ -131,8 +131,7 @@ runtime::Task<S3Result<Reply>> answer_error(Context* context, const VerifiedRequ
 
 runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedRequest* request,
                                           RequestBody* body) {
-    auto found = co_await find_page(context, request->bucket(), request->key());
-    CO_TRY_ASSIGN(const Page& page, found);
+    CO_TRY_ASSIGN(const Page& page, co_await find_page(context, request->bucket(), request->key()));
     if (auto moved = redirect_by_rules(page.site, *request, *context->settings, 0)) {
         co_return std::move(*moved);
     }
@@ -147,9 +146,9 @@ runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedReques
     const bool may_be_missing =
         error.code == ErrorCode::kNoSuchKey || error.code == ErrorCode::kAccessDenied;
     if (may_be_missing && page.key == request->key()) {
-        auto is_folder = co_await is_readable(context, request, page.key + "/" + page.site.index());
-        CO_TRY(is_folder);
-        if (*is_folder) co_return redirect_to_folder(*request);
+        CO_TRY_ASSIGN(auto is_folder,
+                      co_await is_readable(context, request, page.key + "/" + page.site.index()));
+        if (is_folder) co_return redirect_to_folder(*request);
     }
     auto answer = co_await answer_error(context, request, body, &page.site, error);
     if (answer) note_refusal(*context, *request, error);  // the session sees no error then
@@ -158,8 +157,7 @@ runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedReques
 
 runtime::Task<S3Result<Reply>> serve_preflight(Context* context, Address address,
                                                CorsQuestion question) {
-    auto found = co_await find_page(context, address.bucket, address.key);
-    CO_TRY(found);
+    CO_TRY(co_await find_page(context, address.bucket, address.key));
     auto reply = co_await answer_preflight(context, std::move(address), std::move(question));
     co_return reply;
 }

@@ -17,11 +17,10 @@ runtime::Task<S3Result<>> AwsChunkedSource::next_chunk() {
     while (chunks_.payload_left() == 0 && !chunks_.is_done()) {
         if (begin_ == end_) {
             base::MutableBytes room(reinterpret_cast<std::byte*>(buffer_.data()), buffer_.size());
-            auto n = co_await below_->read_some(room);
-            CO_TRY(n);
-            if (*n == 0) co_return refuse(ErrorCode::kIncompleteBody);
+            CO_TRY_ASSIGN(auto n, co_await below_->read_some(room));
+            if (n == 0) co_return refuse(ErrorCode::kIncompleteBody);
             begin_ = 0;
-            end_ = *n;
+            end_ = n;
         }
         auto used = chunks_.framing(std::string_view(buffer_).substr(begin_, end_ - begin_));
         CO_TRY(used);
@@ -31,15 +30,13 @@ runtime::Task<S3Result<>> AwsChunkedSource::next_chunk() {
 }
 
 runtime::Task<S3Result<std::size_t>> AwsChunkedSource::read_some(base::MutableBytes out) {
-    auto ready = co_await next_chunk();
-    CO_TRY(ready);
+    CO_TRY(co_await next_chunk());
     if (chunks_.is_done()) {
         // Nothing may follow the end inside the same body.
         std::byte extra{};
         if (begin_ != end_) co_return refuse(ErrorCode::kIncompleteBody);
-        auto n = co_await below_->read_some(base::MutableBytes(&extra, 1));
-        CO_TRY(n);
-        if (*n != 0) co_return refuse(ErrorCode::kIncompleteBody);
+        CO_TRY_ASSIGN(auto n, co_await below_->read_some(base::MutableBytes(&extra, 1)));
+        if (n != 0) co_return refuse(ErrorCode::kIncompleteBody);
         co_return std::size_t{0};
     }
     const auto want =
@@ -49,10 +46,9 @@ runtime::Task<S3Result<std::size_t>> AwsChunkedSource::read_some(base::MutableBy
         std::memcpy(out.data(), buffer_.data() + begin_, got);
         begin_ += got;
     } else {
-        auto n = co_await below_->read_some(out.first(want));
-        CO_TRY(n);
-        if (*n == 0) co_return refuse(ErrorCode::kIncompleteBody);
-        got = *n;
+        CO_TRY_ASSIGN(auto n, co_await below_->read_some(out.first(want)));
+        if (n == 0) co_return refuse(ErrorCode::kIncompleteBody);
+        got = n;
     }
     chunks_.took_payload(out.first(got));
     co_return got;

@@ -126,16 +126,14 @@ runtime::Task<S3Result<std::string>> FormReader::read_until(std::string mark) {
             co_return text;
         }
         if (used_ + buffer_.size() - begin_ > kMaxFormBytes) co_return too_long();
-        auto read = co_await more();
-        CO_TRY(read);
+        CO_TRY(co_await more());
     }
 }
 
 // Right after a boundary: whether it was the last one.
 runtime::Task<S3Result<bool>> FormReader::is_at_end() {
     while (buffer_.size() - begin_ < 2) {
-        auto read = co_await more();
-        CO_TRY(read);
+        CO_TRY(co_await more());
     }
     co_return std::string_view(buffer_).substr(begin_, 2) == "--";
 }
@@ -164,19 +162,15 @@ S3Result<FormReader::PartHeader> FormReader::parse_part_header(std::string_view 
 }
 
 runtime::Task<S3Result<>> FormReader::read_fields() {
-    auto preamble = co_await read_until(delimiter_);
-    CO_TRY(preamble);
-    if (!preamble->empty()) co_return malformed();
+    CO_TRY_ASSIGN(auto preamble, co_await read_until(delimiter_));
+    if (!preamble.empty()) co_return malformed();
     while (true) {
-        auto ends = co_await is_at_end();
-        CO_TRY(ends);
-        if (*ends) co_return no_file();
-        auto line_end = co_await read_until("\r\n");
-        CO_TRY(line_end);
-        if (!line_end->empty()) co_return malformed();
-        auto header = co_await read_until("\r\n\r\n");
-        CO_TRY(header);
-        auto part = parse_part_header(*header);
+        CO_TRY_ASSIGN(auto ends, co_await is_at_end());
+        if (ends) co_return no_file();
+        CO_TRY_ASSIGN(auto line_end, co_await read_until("\r\n"));
+        if (!line_end.empty()) co_return malformed();
+        CO_TRY_ASSIGN(auto header, co_await read_until("\r\n\r\n"));
+        auto part = parse_part_header(header);
         CO_TRY(part);
         if (part->name == "file") {
             // Browsers send the whole path of the file in some cases.
@@ -184,12 +178,11 @@ runtime::Task<S3Result<>> FormReader::read_fields() {
             at_file_ = true;
             co_return S3Result<>();
         }
-        auto value = co_await read_until(delimiter_);
-        CO_TRY(value);
+        CO_TRY_ASSIGN(auto value, co_await read_until(delimiter_));
         if (fields_.size() >= kMaxFormFields || field_of(fields_, part->name)) {
             co_return malformed();
         }
-        fields_.emplace_back(std::move(part->name), std::move(*value));
+        fields_.emplace_back(std::move(part->name), std::move(value));
     }
 }
 
@@ -198,19 +191,16 @@ runtime::Task<S3Result<>> FormReader::read_fields() {
 runtime::Task<S3Result<>> FormReader::read_closing() {
     used_ = 0;
     while (true) {
-        auto ends = co_await is_at_end();
-        CO_TRY(ends);
-        if (*ends) break;
-        auto ignored = co_await read_until(delimiter_);
-        CO_TRY(ignored);
+        CO_TRY_ASSIGN(auto ends, co_await is_at_end());
+        if (ends) break;
+        CO_TRY(co_await read_until(delimiter_));
     }
     std::string rest = buffer_.substr(begin_ + 2);
     while (rest.size() <= 4) {
         std::byte extra[8];
-        auto n = co_await below_->read_some(extra);
-        CO_TRY(n);
-        if (*n == 0) break;
-        rest.append(reinterpret_cast<const char*>(extra), *n);
+        CO_TRY_ASSIGN(auto n, co_await below_->read_some(extra));
+        if (n == 0) break;
+        rest.append(reinterpret_cast<const char*>(extra), n);
     }
     if (!rest.empty() && rest != "\r\n") co_return malformed();
     ended_ = true;
@@ -243,12 +233,10 @@ runtime::Task<S3Result<std::size_t>> FormReader::read_some(base::MutableBytes ou
         }
         if (held.size() >= delimiter_.size() + 2) {
             begin_ += delimiter_.size();
-            auto closed = co_await read_closing();
-            CO_TRY(closed);
+            CO_TRY(co_await read_closing());
             break;
         }
-        auto read = co_await more();
-        CO_TRY(read);
+        CO_TRY(co_await more());
     }
     co_return std::size_t{0};
 }

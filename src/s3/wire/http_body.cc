@@ -78,8 +78,7 @@ runtime::Task<S3Result<>> HttpBody::send_continue() {
 // Some bytes off the connection. Only the time spent waiting here counts against the client.
 runtime::Task<S3Result<std::size_t>> HttpBody::fill(base::MutableBytes out) {
     if (awaits_continue_) {
-        auto sent = co_await send_continue();
-        CO_TRY(sent);
+        CO_TRY(co_await send_continue());
     }
     const auto earned = std::chrono::seconds(bytes_read_ / deadlines_.bytes_per_second);
     const runtime::Micros allowed = deadlines_.slack + earned - waited_;
@@ -116,28 +115,25 @@ runtime::Task<S3Result<std::size_t>> HttpBody::take(base::MutableBytes out, std:
 runtime::Task<S3Result<std::size_t>> HttpBody::read_chunked(base::MutableBytes out) {
     while (chunks_.payload_left() == 0) {
         if (received_->empty()) {
-            auto n = co_await fill(received_->spare(kFramingRead));
-            CO_TRY(n);
-            received_->received(*n);
+            CO_TRY_ASSIGN(auto n, co_await fill(received_->spare(kFramingRead)));
+            received_->received(n);
         }
         auto used = chunks_.framing(received_->view());
         if (!used) co_return fail_with(used.error().code);
         consume(*used);
         if (chunks_.is_done()) co_return std::size_t{0};
     }
-    auto n = co_await take(out, chunks_.payload_left());
-    CO_TRY(n);
-    chunks_.took_payload(*n);
-    co_return *n;
+    CO_TRY_ASSIGN(auto n, co_await take(out, chunks_.payload_left()));
+    chunks_.took_payload(n);
+    co_return n;
 }
 
 runtime::Task<S3Result<std::optional<std::uint64_t>>> HttpBody::measure(std::size_t limit) {
     HAMSTER_ASSERT(chunked_ && measured_.empty());
     std::vector<std::byte> piece(kFramingRead);
     while (!is_done() && measured_.size() <= limit) {
-        auto n = co_await read_chunked(piece);
-        CO_TRY(n);
-        measured_ += base::as_text(base::Bytes(piece).first(*n));
+        CO_TRY_ASSIGN(auto n, co_await read_chunked(piece));
+        measured_ += base::as_text(base::Bytes(piece).first(n));
     }
     if (measured_.size() > limit) co_return std::optional<std::uint64_t>();
     co_return std::optional<std::uint64_t>(measured_.size());
@@ -161,11 +157,10 @@ runtime::Task<S3Result<std::size_t>> HttpBody::read_some(base::MutableBytes out)
         if (n) pace_->count(*n);
         co_return n;
     }
-    auto n = co_await take(out, left_);
-    CO_TRY(n);
-    left_ -= *n;
-    pace_->count(*n);
-    co_return *n;
+    CO_TRY_ASSIGN(auto n, co_await take(out, left_));
+    left_ -= n;
+    pace_->count(n);
+    co_return n;
 }
 
 }  // namespace hamster::s3

@@ -249,8 +249,8 @@ runtime::Task<Result<void>> commit_to_imported_bucket(const Context* context,
                                                       proto::Command command,
                                                       proto::Caller caller) {
     *command.mutable_caller() = std::move(caller);
-    auto proposed = co_await context->metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await context->metadata->propose(std::move(command)));
     if (answer.status() == proto::Answer::OK) co_return Result<void>{};
     co_return fail(Code::kConflict,
                    fmt::format("the bucket cannot be set up here: {} {}",
@@ -359,16 +359,14 @@ runtime::Task<Result<BucketPlan>> make_bucket(const Context* context, SourceBuck
         const base::BucketId id{base::uuid_v7(context->metadata->stamp_now(), random)};
         CO_TRY_ASSIGN(proto::Command create,
                       s3::ops::plan_bucket_of_root(*view, source.name, context->s3->region, id));
-        auto made = co_await commit_to_imported_bucket(context, std::move(create), caller);
-        CO_TRY(made);
+        CO_TRY(co_await commit_to_imported_bucket(context, std::move(create), caller));
         view = co_await context->metadata->view();
         CO_TRY(view);
     }
     BucketSettingsPlanner planner(context, &*view, &source);
     CO_TRY(planner.run());
     for (proto::Command& command : planner.commands) {
-        auto done = co_await commit_to_imported_bucket(context, std::move(command), caller);
-        CO_TRY(done);
+        CO_TRY(co_await commit_to_imported_bucket(context, std::move(command), caller));
     }
     planner.plan.was_here = first.was_here;
     co_return std::move(planner.plan);

@@ -163,8 +163,7 @@ Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_ta
              difference::kLocks});
     }
     if (place_->has_lock) {
-        auto asked = co_await ask_for_locks();
-        CO_TRY(asked);
+        CO_TRY(co_await ask_for_locks());
     }
     if (place_->reads_acls) {
         const auto loss = co_await loss_of_acl(place_->run, name_);
@@ -283,12 +282,10 @@ bool VersionFetch::is_owed(const proto::Version& here) const {
 
 Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     const bool was_owed = is_owed(here);
-    auto source = co_await head(call("HEAD"));
-    CO_TRY(source);
+    CO_TRY_ASSIGN(auto source, co_await head(call("HEAD")));
     std::vector<proto::Pair> tags(here.headers().tags().begin(), here.headers().tags().end());
     const bool asks_for_tags = !place_->always_counts_tags || !tags.empty();
-    auto adopted = co_await adopt(std::move(*source), asks_for_tags, std::move(tags));
-    CO_TRY(adopted);
+    CO_TRY(co_await adopt(std::move(source), asks_for_tags, std::move(tags)));
     if (was_owed || is_owed(here))
         co_return s3::ops::Taken{.result = s3::ops::Taken::Result::kUnchanged};
     if (outlasts_compliance(here, version_.version,
@@ -315,8 +312,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
     CO_TRY_ASSIGN(s3client::Described source, described(response->head()));
     const auto digests = std::exchange(source.more_digests, {});
-    auto adopted = co_await adopt(std::move(source), !place_->always_counts_tags);
-    CO_TRY(adopted);
+    CO_TRY(co_await adopt(std::move(source), !place_->always_counts_tags));
     CO_TRY(check_named_key());
     ImportedBody bytes(place_->run, std::move(*response), version_.version.size());
     s3::ops::ForeignBody body{.source = &bytes, .size = version_.version.size()};

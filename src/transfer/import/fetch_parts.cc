@@ -31,13 +31,10 @@ Task<Fetched<bool>> VersionFetch::source_gives_parts() {
 Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
     constexpr std::uint64_t kSmallestRange = 64ULL << 20U;
     constexpr std::uint64_t kLargestPart = 5ULL << 30U;  // S3
-    auto source = co_await head(call("HEAD"));
-    CO_TRY(source);
-    auto adopted = co_await adopt(std::move(*source), !place_->always_counts_tags);
-    CO_TRY(adopted);
+    CO_TRY_ASSIGN(auto source, co_await head(call("HEAD")));
+    CO_TRY(co_await adopt(std::move(source), !place_->always_counts_tags));
     CO_TRY(check_named_key());
-    auto gives_parts = co_await source_gives_parts();
-    CO_TRY(gives_parts);
+    CO_TRY_ASSIGN(auto gives_parts, co_await source_gives_parts());
 
     const std::uint64_t size = version_.version.size();
     const std::uint32_t in_etag = parts_in_etag(version_.foreign.etag());
@@ -45,7 +42,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
     // The ETag shows afterwards whether the guess was right.
     std::uint64_t range = is_one_part ? size : likely_part_size(size, in_etag);
     if (range == 0) range = std::max(kSmallestRange, size / meta::kMaxParts + 1);
-    const bool are_parts_of_source = *gives_parts || is_one_part;
+    const bool are_parts_of_source = gives_parts || is_one_part;
     const std::uint64_t count =
         are_parts_of_source ? in_etag : std::max<std::uint64_t>((size + range - 1) / range, 1);
     version_.foreign.set_is_one_piece(in_etag == 0);
@@ -63,7 +60,7 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
     work.parts.resize(count);
     for (std::uint32_t number = 1; number <= count; ++number) {
         Piece piece{.number = number};
-        if (!*gives_parts) {
+        if (!gives_parts) {
             piece.offset = (number - 1) * range;
             piece.length = std::min(range, size - piece.offset);
         }

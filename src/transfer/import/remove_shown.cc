@@ -83,15 +83,14 @@ class KeyRemoval {
                                   .has_versions = lists_versions(bucket_)};
         bool is_served = false;
         for (bool has_more = true; has_more;) {
-            auto page = co_await s3client::list_versions(run_->source(), listing);
-            CO_TRY(page);
-            for (const s3client::ListedVersion& one : page->versions) {
+            CO_TRY_ASSIGN(auto page, co_await s3client::list_versions(run_->source(), listing));
+            for (const s3client::ListedVersion& one : page.versions) {
                 if (one.key != version->key) break;
                 if (one.id == version->id) co_return kIsAtSource;
                 is_served = is_served || (one.is_latest && !one.is_marker);
             }
-            has_more = page->is_truncated && page->next.key <= version->key;
-            listing.after = std::move(page->next);
+            has_more = page.is_truncated && page.next.key <= version->key;
+            listing.after = std::move(page.next);
         }
         const bool uncovers = is_marker && !is_served && hides_object(*version);
         co_return uncovers ? "it hides a version that stays here" : "";

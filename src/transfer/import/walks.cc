@@ -80,8 +80,7 @@ Task<s3client::Outcome<s3client::VersionPage>> SourceWalk::checked_page() {
     auto page = co_await s3client::list_versions(run_->source(), listing_);
     if (!page || last_.key.empty()) co_return page;
     if (expects_keys_ && expected_key_ <= last_.key) {
-        const auto found = co_await find_expected_key();
-        CO_TRY(found);
+        CO_TRY(co_await find_expected_key());
     }
     if (!skips_expected_key(*page)) co_return page;
     // The marker of the store is wrong, or the key is new.
@@ -89,8 +88,7 @@ Task<s3client::Outcome<s3client::VersionPage>> SourceWalk::checked_page() {
     page = co_await s3client::list_versions(run_->source(), listing_);
     if (!page || !skips_expected_key(*page)) co_return page;
     const std::string skipped = expected_key_;
-    const auto found = co_await find_expected_key();
-    CO_TRY(found);
+    CO_TRY(co_await find_expected_key());
     const bool is_deleted = !expects_keys_ || expected_key_ > skipped;
     if (is_deleted) co_return page;
     co_return std::unexpected(s3client::Failure{

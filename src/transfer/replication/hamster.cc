@@ -39,8 +39,7 @@ Task<Outcome<proto::ReplicaGreeting>> greet(const LinkParts* parts) {
     // Other stores answer with a listing.
     call.query = {{"max-keys", "1", true}, {s3::ops::kReplicaSubresource, "", false}};
     proto::ReplicaGreeting greeting;
-    auto asked = co_await ask_hamster(parts, std::move(call), &greeting);
-    CO_TRY(asked);
+    CO_TRY(co_await ask_hamster(parts, std::move(call), &greeting));
     if (greeting.epoch().size() != 32) co_return failure_of("its greeting is malformed");
     co_return greeting;
 }
@@ -106,9 +105,7 @@ Task<Outcome<proto::BatonAnswer>> offer_baton(const LinkParts* parts, proto::Bat
     proto::ReplicaQuery query;
     *query.mutable_offer() = std::move(offer);
     proto::ReplicaPage page;
-    auto asked =
-        co_await ask_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page);
-    CO_TRY(asked);
+    CO_TRY(co_await ask_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page));
     if (!page.has_baton()) co_return failure_of("it does not say whether it takes the baton");
     co_return page.baton();
 }
@@ -122,11 +119,9 @@ Task<Outcome<>> pass_baton(LinkParts* parts, proto::ReplicaGreeting* greeting) {
         meta::baton_name(meta::kBatonSent, greeting->cluster_id(), greeting->baton_user());
     BatonReceiver receiver{parts->baton, std::bind_front(offer_baton, parts)};
     const std::uint64_t before = shown_baton(*parts->context, parts->baton).value();
-    const auto passed = co_await carrier->pass(std::move(receiver));
-    CO_TRY(passed);
+    CO_TRY(co_await carrier->pass(std::move(receiver)));
     if (shown_baton(*parts->context, parts->baton).value() == before) co_return Outcome<>();
-    auto greeted = co_await greet(parts);
-    CO_TRY_ASSIGN(*greeting, std::move(greeted));
+    CO_TRY_ASSIGN(*greeting, co_await greet(parts));
     co_return judge_greeting(*parts, *greeting);
 }
 
@@ -209,8 +204,7 @@ class Delivery {
         auto read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
         if (read && read->harden_until_ms != 0) {
             whole_.mutable_version()->mutable_retention()->set_until_ms(read->harden_until_ms);
-            const auto followed = co_await ask(with(ReplicaRequest::FOLLOW));
-            CO_TRY(followed);
+            CO_TRY(co_await ask(with(ReplicaRequest::FOLLOW)));
             read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
         }
         CO_TRY(read);
@@ -278,8 +272,7 @@ class Delivery {
     }
 
     Task<Outcome<ReplicaAnswer>> send_parts() {
-        auto begun = co_await ask(with(ReplicaRequest::BEGIN));
-        CO_TRY_ASSIGN(const ReplicaAnswer& upload, begun);
+        CO_TRY_ASSIGN(const ReplicaAnswer& upload, co_await ask(with(ReplicaRequest::BEGIN)));
         ReplicaRequest complete = with(ReplicaRequest::COMPLETE);
         complete.set_upload(upload.upload());
         std::uint64_t end = 0;
@@ -382,8 +375,7 @@ class HamsterDestination final : public Destination {
             parts_.context->batons->doubt(parts_.baton);
         }
         if (!may_be_of_version(failure)) co_return std::unexpected(std::move(failure));
-        auto greeted = co_await greet(&parts_);
-        CO_TRY_ASSIGN(const proto::ReplicaGreeting& greeting, greeted);
+        CO_TRY_ASSIGN(const proto::ReplicaGreeting& greeting, co_await greet(&parts_));
         if (greeting.epoch() != epoch_) co_return std::unexpected(std::move(failure));
         co_return Arrival{.refusal = failure.text()};
     }
@@ -401,13 +393,11 @@ runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(Link
     const proto::Receipts heard = to_hamster::heard_receipts(parts);
     auto greeting = co_await to_hamster::greet(&parts);
     if (!greeting) {
-        auto proven = co_await to_hamster::prove_other_store(&parts, greeting.error());
-        CO_TRY(proven);
+        CO_TRY(co_await to_hamster::prove_other_store(&parts, greeting.error()));
         co_return std::unique_ptr<Destination>();
     }
     CO_TRY(to_hamster::judge_greeting(parts, *greeting));
-    const auto passed = co_await to_hamster::pass_baton(&parts, &*greeting);
-    CO_TRY(passed);
+    CO_TRY(co_await to_hamster::pass_baton(&parts, &*greeting));
     const bool went_back = meta::receipts_of(greeting->receipts(), heard.mark()) < heard.count();
     co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch(),
                                                                went_back);

@@ -54,12 +54,10 @@ class Comparison {
             name->set_id(meta::shown_id_of(one.version));
             places.push_back({terms_.link().bucket(), one.key, meta::name_of(one.version)});
         }
-        const auto asked = co_await ask(std::move(query), &found_);
-        CO_TRY(asked);
-        const auto unreadable = co_await check_bytes_here(parts_, std::move(places));
-        CO_TRY(unreadable);
+        CO_TRY(co_await ask(std::move(query), &found_));
+        CO_TRY_ASSIGN(const auto unreadable, co_await check_bytes_here(parts_, std::move(places)));
         judge_bucket();
-        CO_TRY(judge_all(expected, *unreadable));
+        CO_TRY(judge_all(expected, unreadable));
         page_.next = base::hex_encode(base::as_bytes(next_.SerializeAsString()));
         co_return std::move(page_);
     }
@@ -69,8 +67,7 @@ class Comparison {
         *query.mutable_after() = cursor_.after();
         query.set_limit(static_cast<std::uint32_t>(limit_));
         proto::ReplicaPage listed;
-        auto asked = co_await ask(std::move(query), &listed);
-        CO_TRY(asked);
+        CO_TRY(co_await ask(std::move(query), &listed));
         std::string key = cursor_.after().key();
         proto::ReplicaQuery tops;
         for (const Entry& entry : listed.entries()) {
@@ -87,8 +84,7 @@ class Comparison {
                 page_.add(Difference::only_there(false), key, entry.id());
             }
         }
-        auto judged = co_await judge_tops(std::move(tops));
-        CO_TRY(judged);
+        CO_TRY(co_await judge_tops(std::move(tops)));
         if (!listed.has_next()) co_return std::move(page_);
         if (listed.next().key() == cursor_.after().key() &&
             listed.next().marker() == cursor_.after().marker()) {
@@ -131,11 +127,9 @@ class Comparison {
     Task<Outcome<>> judge_tops(proto::ReplicaQuery query) {
         if (query.names().empty()) co_return Outcome<>();
         proto::ReplicaPage found;
-        auto asked = co_await ask(std::move(query), &found);
-        CO_TRY(asked);
+        CO_TRY(co_await ask(std::move(query), &found));
         proto::ReplicaPage unsent;
-        auto looked = co_await find_unsent(&found, &unsent);
-        CO_TRY(looked);
+        CO_TRY(co_await find_unsent(&found, &unsent));
         for (const Entry& entry : found.entries()) {
             const bool has_newest =
                 std::ranges::count(unsent.entries(), entry.key(), &Entry::key) > 0;

@@ -93,16 +93,13 @@ runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkParts* pa
     name->set_key(shipment->key);
     name->set_id(whole.foreign().origin().version());
     proto::ReplicaPage page;
-    const auto asked =
-        co_await ask_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page);
-    CO_TRY(asked);
+    CO_TRY(co_await ask_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page));
     if (page.entries().empty()) co_return ReadBack{"the remote has taken it, but does not show it"};
     const proto::ReplicaPage::Entry& there = page.entries(0);
     if (there.bytes() == proto::ReplicaPage::Entry::LOST) {
-        const auto why =
-            co_await hamster_read_back::put_back(parts, shipment, std::move(whole), &there);
-        CO_TRY(why);
-        if (!why->empty()) co_return ReadBack{*why};
+        CO_TRY_ASSIGN(const auto why, co_await hamster_read_back::put_back(
+                                          parts, shipment, std::move(whole), &there));
+        if (!why.empty()) co_return ReadBack{why};
     }
     co_return hamster_read_back::judge(*parts, shipment->version, page);
 }

@@ -18,8 +18,7 @@ s3client::Call replica_call(const LinkParts& parts, std::string key, const std::
 
 runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client::Call call,
                                                google::protobuf::MessageLite* answer) {
-    auto asked = co_await parts->client->ask(std::move(call));
-    CO_TRY_ASSIGN(const http::Answer& got, asked);
+    CO_TRY_ASSIGN(const http::Answer& got, co_await parts->client->ask(std::move(call)));
     if (got.head.find("content-type") == s3::ops::kReplicaContentType &&
         answer->ParseFromString(got.body)) {
         co_return s3client::Outcome<>();

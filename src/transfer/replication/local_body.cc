@@ -118,8 +118,7 @@ runtime::Task<Result<base::Bytes>> LocalBody::read(std::uint64_t offset) {
     const std::uint64_t at = offset - front_.size();
     if (at >= range_.length) co_return base::Bytes();
     if (reader_ == nullptr || at < piece_at_ || at > piece_at_ + piece_.size()) {
-        auto opened = co_await open(at);
-        CO_TRY(opened);
+        CO_TRY(co_await open(at));
     }
     while (at >= piece_at_ + piece_.size()) {
         piece_at_ += piece_.size();

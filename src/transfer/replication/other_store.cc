@@ -186,19 +186,16 @@ class OtherStore final : public Destination {
 
     Task<Outcome<Arrival>> find_or_make(const Parcel* shipment) {
         const proto::Version& version = shipment->version;
-        const auto spot = co_await find_spot(&parts_, shipment);
-        CO_TRY(spot);
-        if (!spot->found.empty()) {
-            if (version.delete_marker()) co_return Arrival{.remote_version = spot->found};
-            const auto followed = co_await follow(shipment, spot->found, Age::kOlder);
-            CO_TRY(followed);
-            if (const Followed& arrival = *followed) co_return *arrival;
+        CO_TRY_ASSIGN(const auto spot, co_await find_spot(&parts_, shipment));
+        if (!spot.found.empty()) {
+            if (version.delete_marker()) co_return Arrival{.remote_version = spot.found};
+            CO_TRY_ASSIGN(const auto followed, co_await follow(shipment, spot.found, Age::kOlder));
+            if (const Followed& arrival = followed) co_return *arrival;
             co_return std::unexpected(
                 Failure{.message = "the remote lists a version that it does not have"});
         }
-        if (spot->is_overtaken && version.delete_marker() && spot->hides_nothing)
-            co_return Arrival{};
-        if (spot->is_overtaken) {
+        if (spot.is_overtaken && version.delete_marker() && spot.hides_nothing) co_return Arrival{};
+        if (spot.is_overtaken) {
             co_return Arrival{
                 .refusal =
                     "the remote has a newer version of this key already, and would show this older "
@@ -221,8 +218,7 @@ class OtherStore final : public Destination {
 
     Task<Outcome<Arrival>> offer_until_taken(const Parcel* shipment) {
         if (!encrypts_ && shipment->version.encryption().kind() != proto::Encryption::NONE) {
-            auto asked = co_await encrypts_by_default(&parts_);
-            CO_TRY_ASSIGN(encrypts_, asked);
+            CO_TRY_ASSIGN(encrypts_, co_await encrypts_by_default(&parts_));
         }
         Offer offer(&shipment->version, &refusals_, encrypts_.value_or(false));
         for (;;) {
@@ -265,10 +261,9 @@ class OtherStore final : public Destination {
     Task<Outcome<Arrival>> make_marker(const Shipment* shipment) {
         Call call = call_to("DELETE", *shipment);
         call.is_repeatable = false;
-        const auto answer = co_await parts_.client->ask(std::move(call));
-        CO_TRY(answer);
+        CO_TRY_ASSIGN(const auto answer, co_await parts_.client->ask(std::move(call)));
         // Some stores make no marker for a key that is deleted already.
-        co_return arrival_in(answer->head).value_or(Arrival{});
+        co_return arrival_in(answer.head).value_or(Arrival{});
     }
 
     Task<Outcome<Arrival>> make_at_once(const Shipment* shipment) {
@@ -307,11 +302,9 @@ class OtherStore final : public Destination {
                 call.headers.push_back({"x-amz-checksum-type", "FULL_OBJECT"});
         }
         call.is_repeatable = false;
-        const auto begun = co_await parts_.client->ask(std::move(call));
-        CO_TRY(begun);
+        CO_TRY_ASSIGN(const auto begun, co_await parts_.client->ask(std::move(call)));
         const std::string upload =
-            value_in_document(begun->body, "InitiateMultipartUploadResult", "UploadId")
-                .value_or("");
+            value_in_document(begun.body, "InitiateMultipartUploadResult", "UploadId").value_or("");
         if (upload.empty()) co_return s3client::not_s3("begin of an upload");
         auto arrival = co_await fill_upload(shipment, upload);
         if (arrival && arrival->refusal.empty()) co_return arrival;
@@ -355,24 +348,22 @@ class OtherStore final : public Destination {
         call.query.push_back({"uploadId", upload, true});
         call.body = std::move(list).take();
         call.is_repeatable = false;
-        const auto answer = co_await parts_.client->ask(std::move(call));
-        CO_TRY(answer);
+        CO_TRY_ASSIGN(const auto answer, co_await parts_.client->ask(std::move(call)));
         // An error may follow the status 200.
-        if (!value_in_document(answer->body, "CompleteMultipartUploadResult", "ETag")) {
-            const Failure failure = s3client::failure_in(answer->head, answer->body);
+        if (!value_in_document(answer.body, "CompleteMultipartUploadResult", "ETag")) {
+            const Failure failure = s3client::failure_in(answer.head, answer.body);
             co_return std::unexpected(
                 Failure{.message = "an upload was not completed: " + failure.text()});
         }
-        co_return arrival_in(answer->head);
+        co_return arrival_in(answer.head);
     }
 
     // Gives a copy the tags and locks of its version.
     Task<Outcome<Followed>> follow(const Parcel* shipment, std::string id, Age age) {
         const proto::Version& version = shipment->version;
         const s3client::VersionName name{parts_.remote_bucket, shipment->key, std::move(id)};
-        const auto described = co_await describe_there(&parts_, name);
-        CO_TRY(described);
-        const std::optional<s3client::Described>& there = *described;
+        CO_TRY_ASSIGN(const auto described, co_await describe_there(&parts_, name));
+        const std::optional<s3client::Described>& there = described;
         if (!there) co_return std::nullopt;
         // An id was judged by the listing. Null may have been overwritten since.
         const bool is_original = name.id == "null"
@@ -380,9 +371,8 @@ class OtherStore final : public Destination {
                                                                 .size = there->version.size()})
                                      : version.origin().version() == name.id;
         if (!is_original && mark_in(there->version) != mark_of(version)) co_return std::nullopt;
-        const auto lack = co_await equip(shipment, &name, *there, age);
-        CO_TRY(lack);
-        if (!lack->empty()) co_return Arrival{.refusal = "its bytes have arrived, but " + *lack};
+        CO_TRY_ASSIGN(const auto lack, co_await equip(shipment, &name, *there, age));
+        if (!lack.empty()) co_return Arrival{.refusal = "its bytes have arrived, but " + lack};
         co_return Arrival{.remote_version = name.id};
     }
 
@@ -396,15 +386,14 @@ class OtherStore final : public Destination {
             wanted.mutable_retention()->set_until_ms(there.version.retention().until_ms());
         }
         const MissingLocks missing = missing_locks(wanted, there.version, now_ms());
-        const auto no_lock = co_await give_locks(&wanted, name, missing);
-        CO_TRY(no_lock);
+        CO_TRY_ASSIGN(const auto no_lock, co_await give_locks(&wanted, name, missing));
         Outcome<std::string> no_tags;
         if (age == Age::kOlder || !wanted.headers().tags().empty()) {
             no_tags =
                 co_await give_tags(&wanted, name, age == Age::kOlder && terms.has_old_tags(wanted));
             CO_TRY(no_tags);
         }
-        if (!no_lock->empty()) co_return "not its lock: " + *no_lock;
+        if (!no_lock.empty()) co_return "not its lock: " + no_lock;
         if (!no_tags->empty() && !terms.accepts(Acceptable::kTags)) {
             co_return "not its tags: " + *no_tags + terms.how_to_accept(Acceptable::kTags);
         }
@@ -435,10 +424,9 @@ class OtherStore final : public Destination {
         }
         if (!retained) co_return reason_of_lack(retained.error());
         if (!held) co_return reason_of_lack(held.error());
-        const auto described = co_await describe_there(&parts_, *name);
-        CO_TRY(described);
+        CO_TRY_ASSIGN(const auto described, co_await describe_there(&parts_, *name));
         missing =
-            missing_locks(*version, described->value_or(s3client::Described{}).version, now_ms());
+            missing_locks(*version, described.value_or(s3client::Described{}).version, now_ms());
         if (!missing.hold && !missing.retention) co_return std::string();
         co_return std::string(
             "the remote does not show it. Allow s3:GetObjectRetention and s3:GetObjectLegalHold "
@@ -475,8 +463,7 @@ class OtherStore final : public Destination {
             call.headers.push_back(md5_header(crypto::md5(base::as_bytes(document))));
         if (bypasses) call.headers.push_back({"x-amz-bypass-governance-retention", "true"});
         call.body = std::move(document);
-        const auto answer = co_await parts_.client->ask(std::move(call));
-        CO_TRY(answer);
+        CO_TRY(co_await parts_.client->ask(std::move(call)));
         co_return Outcome<>();
     }
 

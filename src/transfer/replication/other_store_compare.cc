@@ -105,9 +105,8 @@ Task<Outcome<>> read_keys_there(const LinkParts* parts, std::string after, KeysO
                               .limit = kComparedAtOnce + 1};
     std::string key;
     for (std::size_t count = 0;;) {
-        const auto page = co_await s3client::list_versions(parts->client, listing);
-        CO_TRY(page);
-        for (const s3client::ListedVersion& listed : page->versions) {
+        CO_TRY_ASSIGN(const auto page, co_await s3client::list_versions(parts->client, listing));
+        for (const s3client::ListedVersion& listed : page.versions) {
             if (!out->last.empty() && listed.key > out->last) co_return Outcome<>();
             if ((listed.key != key && count >= kComparedAtOnce) ||
                 (listed.key == key && out->keys[key].there.size() > kMostVersionsOfKey)) {
@@ -118,12 +117,12 @@ Task<Outcome<>> read_keys_there(const LinkParts* parts, std::string after, KeysO
             ++count;
             out->keys[key].there.push_back({.listed = listed});
         }
-        if (!page->is_truncated) {
+        if (!page.is_truncated) {
             // A store may end a listing too early: the next page asks what is behind this key.
             if (!key.empty()) out->end_at(key);
             co_return Outcome<>();
         }
-        listing.after = page->next;
+        listing.after = page.next;
     }
 }
 
@@ -255,9 +254,8 @@ Task<Outcome<Difference>> judge_copy(const Yardstick* by, const proto::Version* 
     auto unreadable = co_await probe_bytes(parts, name, there.size());
     if (!unreadable || !unreadable->text.empty()) co_return unreadable;
     if (!by->terms.accepts(Acceptable::kTags)) {
-        const auto tags = co_await s3client::tags_of(parts->client, name);
-        CO_TRY(tags);
-        there.mutable_headers()->mutable_tags()->Assign(tags->begin(), tags->end());
+        CO_TRY_ASSIGN(const auto tags, co_await s3client::tags_of(parts->client, name));
+        there.mutable_headers()->mutable_tags()->Assign(tags.begin(), tags.end());
     }
     Outcome<proto::Acl> acl;
     if (!by->terms.accepts(Acceptable::kAccess)) acl = co_await acl_there(parts, name);
@@ -295,9 +293,8 @@ Task<Outcome<bool>> is_extra_there(const Yardstick* by, s3client::ListedVersion 
         there.set_modified_ms(
             by->parts->context->metadata->here().shown_date(meta::uuid_ms(id->view())));
     if (shown.tags > 0) {
-        const auto tags = co_await s3client::tags_of(by->parts->client, name);
-        CO_TRY(tags);
-        there.mutable_headers()->mutable_tags()->Assign(tags->begin(), tags->end());
+        CO_TRY_ASSIGN(const auto tags, co_await s3client::tags_of(by->parts->client, name));
+        there.mutable_headers()->mutable_tags()->Assign(tags.begin(), tags.end());
     }
     co_return by->terms.is_extra(top.key, there);
 }
@@ -316,8 +313,7 @@ Task<Outcome<>> judge_versions_here(const Yardstick* by, std::string key, const 
         if (is_expected && difference.text.empty()) {
             auto judging = has_copy ? judge_copy(by, &here.version, &sides->there[copies[at]])
                                     : judge_unlisted(by, key, &here.version, expiry);
-            auto judged = co_await std::move(judging);
-            CO_TRY_ASSIGN(difference, judged);
+            CO_TRY_ASSIGN(difference, co_await std::move(judging));
         }
         difference = by->terms.weigh(std::move(difference), key, here.version, here.is_owed);
         if (is_expected) expiry.newer = {expiry.newer.count + 1, here.version.modified_ms()};
@@ -357,8 +353,7 @@ Task<Outcome<>> compare_key(const Yardstick* by, std::string key, KeySides* side
         if (described) there.described = std::move(*described);
     }
     const std::vector<std::size_t> copies = match_copies(parts->link, sides);
-    const auto judged = co_await judge_versions_here(by, key, sides, copies, page);
-    CO_TRY(judged);
+    CO_TRY(co_await judge_versions_here(by, key, sides, copies, page));
     for (const VersionThere& there : sides->there) {
         if (there.is_matched) continue;
         Outcome<bool> covers = &there == &sides->there.front();
@@ -386,9 +381,8 @@ Task<Outcome<>> note_unreadable(const Yardstick* by, KeysOfPage* sides) {
             versions.push_back(&here);
         }
     }
-    const auto found = co_await check_bytes_here(by->parts, std::move(places));
-    CO_TRY(found);
-    for (std::size_t at = 0; at < versions.size(); ++at) versions[at]->unreadable = found->at(at);
+    CO_TRY_ASSIGN(const auto found, co_await check_bytes_here(by->parts, std::move(places)));
+    for (std::size_t at = 0; at < versions.size(); ++at) versions[at]->unreadable = found.at(at);
     co_return Outcome<>();
 }
 
@@ -443,23 +437,18 @@ Task<Outcome<ComparedPage>> compare_page(const LinkParts* parts, std::string aft
         const auto read = read_keys_here(*view, by, *key, &sides);
         if (!read) co_return failure_here(read.error());
     }
-    const auto listed = co_await read_keys_there(parts, *key, &sides);
-    CO_TRY(listed);
-    const auto checked = co_await note_unreadable(&by, &sides);
-    CO_TRY(checked);
-    auto rules = co_await lifecycle_there(parts);
-    CO_TRY_ASSIGN(by.lifecycle, rules);
+    CO_TRY(co_await read_keys_there(parts, *key, &sides));
+    CO_TRY(co_await note_unreadable(&by, &sides));
+    CO_TRY_ASSIGN(by.lifecycle, co_await lifecycle_there(parts));
     runtime::Clock* const clock = &parts->context->world->clock;
     const runtime::Time enough = clock->now() + std::chrono::seconds(3);
     ComparedPage page;
     if (key->empty()) {
-        const auto judged = co_await judge_bucket_there(&by, &page);
-        CO_TRY(judged);
+        CO_TRY(co_await judge_bucket_there(&by, &page));
     }
     for (auto& one : sides.keys) {
         if (!sides.last.empty() && one.first > sides.last) break;
-        const auto compared = co_await compare_key(&by, one.first, &one.second, &page);
-        CO_TRY(compared);
+        CO_TRY(co_await compare_key(&by, one.first, &one.second, &page));
         if (clock->now() > enough) sides.end_at(one.first);
     }
     page.next = base::hex_encode(base::as_bytes(sides.last));

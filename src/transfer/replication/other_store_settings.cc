@@ -73,17 +73,14 @@ proto::Lifecycle lifecycle_in_document(const std::string& body) {
 }  // namespace
 
 Task<Outcome<proto::Acl>> acl_there(const LinkParts* parts, s3client::VersionName name) {
-    const auto document = co_await document_there(parts, "acl", std::move(name));
-    CO_TRY(document);
-    co_return acl_in_document(*document);
+    CO_TRY_ASSIGN(const auto document, co_await document_there(parts, "acl", std::move(name)));
+    co_return acl_in_document(document);
 }
 
 Task<Outcome<proto::OpenAccess>> access_there(const LinkParts* parts) {
-    const auto policy = co_await document_there(parts, "policy");
-    CO_TRY(policy);
-    const auto acl = co_await acl_there(parts, s3client::VersionName());
-    CO_TRY(acl);
-    auto open = s3::ops::open_access_in(*policy, *acl);
+    CO_TRY_ASSIGN(const auto policy, co_await document_there(parts, "policy"));
+    CO_TRY_ASSIGN(const auto acl, co_await acl_there(parts, s3client::VersionName()));
+    auto open = s3::ops::open_access_in(policy, acl);
     if (!open) co_return not_understood(s3client::one_line(open.error().context));
     co_return std::move(*open);
 }

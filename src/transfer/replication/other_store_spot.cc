@@ -106,8 +106,7 @@ Task<Outcome<>> look_at_hidden(const LinkParts* parts, const Shipment* shipment,
         .etag = s3client::one_line(answer->head.find("etag").value_or("")),
         .size = base::parse_u64(answer->head.find("content-length").value_or("")).value_or(0)};
     std::erase(newest.etag, '"');
-    const auto looked = co_await look_at_entry(parts, shipment, std::move(newest), above);
-    CO_TRY(looked);
+    CO_TRY(co_await look_at_entry(parts, shipment, std::move(newest), above));
     co_return Outcome<>();
 }
 
@@ -116,22 +115,20 @@ Task<Outcome<Above>> look_from_above(const LinkParts* parts, const Shipment* shi
     // The key comes first of all that begin with it, and mostly its newest version tells enough.
     s3client::Listing listing{.bucket = parts->remote_bucket, .prefix = shipment->key, .limit = 16};
     for (std::size_t seen = 0; seen < kMostVersionsOfKey; seen += listing.limit) {
-        const auto page = co_await s3client::list_versions(parts->client, listing);
-        CO_TRY(page);
+        CO_TRY_ASSIGN(const auto page, co_await s3client::list_versions(parts->client, listing));
         const bool lists_none =
-            seen == 0 && (page->versions.empty() || page->versions.front().key != shipment->key);
+            seen == 0 && (page.versions.empty() || page.versions.front().key != shipment->key);
         if (lists_none && shipment->may_be_there && shipment->key.contains('/')) {
-            const auto looked = co_await look_at_hidden(parts, shipment, &above);
-            CO_TRY(looked);
+            CO_TRY(co_await look_at_hidden(parts, shipment, &above));
         }
-        for (const s3client::ListedVersion& listed : page->versions) {
+        for (const s3client::ListedVersion& listed : page.versions) {
             if (listed.key != shipment->key) co_return above;
-            const auto goes_on = co_await look_at_entry(parts, shipment, listed, &above);
-            CO_TRY(goes_on);
-            if (!*goes_on) co_return above;
+            CO_TRY_ASSIGN(const auto goes_on,
+                          co_await look_at_entry(parts, shipment, listed, &above));
+            if (!goes_on) co_return above;
         }
-        if (!page->is_truncated) co_return above;
-        listing.after = page->next;
+        if (!page.is_truncated) co_return above;
+        listing.after = page.next;
         listing.limit = 500;
     }
     co_return std::unexpected(s3client::Failure{
@@ -262,17 +259,16 @@ Task<Outcome<std::optional<s3client::Described>>> describe_there(const LinkParts
 }
 
 Task<Outcome<Spot>> find_spot(const LinkParts* parts, const Shipment* shipment) {
-    auto above = co_await look_from_above(parts, shipment);
-    CO_TRY(above);
-    above->spot.hides_nothing = above->floor.empty();
-    if (!above->spot.found.empty() || above->markers.empty()) co_return above->spot;
+    CO_TRY_ASSIGN(auto above, co_await look_from_above(parts, shipment));
+    above.spot.hides_nothing = above.floor.empty();
+    if (!above.spot.found.empty() || above.markers.empty()) co_return above.spot;
     const proto::Copy* copy = meta::copy_of(shipment->version, parts->link);
-    if (copy != nullptr && std::ranges::count(above->markers, copy->remote_version()) > 0) {
+    if (copy != nullptr && std::ranges::count(above.markers, copy->remote_version()) > 0) {
         co_return Spot{.found = copy->remote_version()};
     }
     const auto view = co_await parts->context->metadata->view();
     if (!view) co_return failure_here(view.error());
-    const auto spot = spot_among_markers(*view, *parts, *shipment, *above);
+    const auto spot = spot_among_markers(*view, *parts, *shipment, above);
     if (!spot) co_return failure_here(spot.error());
     co_return *spot;
 }

@@ -52,8 +52,8 @@ runtime::Task<Result<void>> doubt_altered_links(const Context* context, proto::S
         proto::Command command;
         command.mutable_note_comparison()->set_link(link.number());
         command.mutable_note_comparison()->set_adds_doubt(true);
-        const auto noted = co_await metadata->propose(std::move(command));
-        CO_TRY(noted);  // it is refused only if the link has gone
+        CO_TRY(co_await metadata->propose(
+            std::move(command)));  // it is refused only if the link has gone
     }
     report->set_doubted_to_ms(last_alteration_ms(report->second()));
     co_return Result<void>{};
@@ -63,9 +63,9 @@ runtime::Task<Result<void>> wait_for_doubts(const Context* context) {
     if (!can_add_doubts(*context)) co_return Result<void>{};
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(context->metadata->here()));
     CO_TRY_ASSIGN(proto::Remote remote, second_site_remote(context->metadata->here()));
-    const auto answer = co_await ask_second_site(context, std::move(remote), site.peer());
-    CO_TRY(answer);
-    const std::uint64_t last_ms = last_alteration_ms(answer->remainder());
+    CO_TRY_ASSIGN(const auto answer,
+                  co_await ask_second_site(context, std::move(remote), site.peer()));
+    const std::uint64_t last_ms = last_alteration_ms(answer.remainder());
     const runtime::Time deadline = context->now() + kSiteAnswersWithin;
     while (context->now() < deadline && !context->is_stopping()) {
         CO_TRY_ASSIGN(const auto news, meta::site_news_of(context->metadata->here()));

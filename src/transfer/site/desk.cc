@@ -68,12 +68,10 @@ Task<Result<std::string>> take(const Context* context, const SiteStanding* here,
         proto::SiteReport both = message->report();
         *both.mutable_second() = here->report.second();
         add_lag(context->metadata->here(), both, command.mutable_note_site());
-        const auto noted = co_await commit_for_site(context->metadata, std::move(command));
-        CO_TRY(noted);
+        CO_TRY(co_await commit_for_site(context->metadata, std::move(command)));
     }
-    const auto reply = co_await hear_description(context->metadata, std::move(offer));
-    CO_TRY(reply);
-    co_return reply->SerializeAsString();
+    CO_TRY_ASSIGN(const auto reply, co_await hear_description(context->metadata, std::move(offer)));
+    co_return reply.SerializeAsString();
 }
 
 // Checks the fencing token. Returns nullopt if the message offers no new one and its own is
@@ -92,23 +90,20 @@ Task<Result<std::optional<proto::BatonAnswer>>> judge_baton(const Context* conte
 
 Task<Result<SiteAnswer>> answer_to(const Context* context, std::string pairing,
                                    proto::SiteMessage message) {
-    const auto before = co_await read_standing(context);
-    CO_TRY(before);
-    SiteAnswer answer = state_for(*before, pairing);
-    if (answer.result() != SiteAnswer::STALE || message.from() != before->site.peer() ||
+    CO_TRY_ASSIGN(const auto before, co_await read_standing(context));
+    SiteAnswer answer = state_for(before, pairing);
+    if (answer.result() != SiteAnswer::STALE || message.from() != before.site.peer() ||
         message.to() != context->cluster.view()) {
         co_return answer;
     }
-    auto judged = co_await judge_baton(context, pairing, &message);
-    CO_TRY_ASSIGN(const auto baton, judged);
+    CO_TRY_ASSIGN(const auto baton, co_await judge_baton(context, pairing, &message));
     if (baton) *answer.mutable_baton() = *baton;
     if (baton || !message.has_report() || message.challenge() != answer.challenge())
         co_return answer;
-    auto reply = co_await take(context, &*before, &message);
+    auto reply = co_await take(context, &before, &message);
     if (!reply && reply.error().code != Code::kConflict) co_return std::unexpected(reply.error());
-    const auto after = co_await read_standing(context);
-    CO_TRY(after);
-    answer = state_for(*after, pairing);
+    CO_TRY_ASSIGN(const auto after, co_await read_standing(context));
+    answer = state_for(after, pairing);
     if (reply && answer.result() == SiteAnswer::STALE) {
         answer.set_result(SiteAnswer::TAKEN);
         answer.set_description(std::move(*reply));
@@ -128,10 +123,10 @@ runtime::Task<Result<std::string>> SiteDesk::answer(std::string pairing, std::st
     if (!opened || !message.ParseFromString(*opened)) {
         co_return fail(Code::kInvalid, "The message is not sealed for this pairing.");
     }
-    auto answer = co_await site_desk::answer_to(&context_, std::move(pairing), std::move(message));
-    CO_TRY(answer);
-    answer->set_from(std::string(context_.cluster.view()));
-    co_return envelopes.seal(context_.keys, answer->SerializeAsString(), envelope);
+    CO_TRY_ASSIGN(auto answer,
+                  co_await site_desk::answer_to(&context_, std::move(pairing), std::move(message)));
+    answer.set_from(std::string(context_.cluster.view()));
+    co_return envelopes.seal(context_.keys, answer.SerializeAsString(), envelope);
 }
 
 }  // namespace hamster::transfer

@@ -38,14 +38,14 @@ Task<Result<SiteStanding>> hear_second_afresh(const Context* context, SiteStandi
 Task<Result<SiteStanding>> hear_first_afresh(const Context* context, SiteStanding here) {
     proto::Command command = site_note(here.site, here.news);
     command.mutable_note_site()->set_asks(true);
-    const auto asked = co_await commit_for_site(context->metadata, std::move(command));
-    CO_TRY(asked);
+    CO_TRY_ASSIGN(const auto asked,
+                  co_await commit_for_site(context->metadata, std::move(command)));
     const runtime::Time deadline = context->now() + kSiteAnswersWithin;
     while (context->now() < deadline && !context->is_stopping()) {
         co_await context->world->clock.sleep(std::chrono::milliseconds(50));
         CO_TRY_ASSIGN(const auto news, meta::site_news_of(context->metadata->here()));
         proto::SiteReport report;
-        if (!report.ParseFromString(news.report()) || report.answers() < asked->size()) continue;
+        if (!report.ParseFromString(news.report()) || report.answers() < asked.size()) continue;
         auto fresh = co_await read_standing(context);
         co_return fresh;
     }
@@ -76,11 +76,10 @@ Task<Result<void>> say_farewell(const Context* context, SiteStanding before, pro
     std::string peer = before.site.peer();
     constexpr int kTries = 4;  // the first fetches the challenge, which the job may still use up
     for (int i = 0; i < kTries; ++i) {
-        const auto answer = co_await ask_second_site(context, remote, peer, message);
-        CO_TRY(answer);
-        if (answer->result() != proto::SiteAnswer::STALE) co_return Result<void>{};
-        message.set_challenge(answer->challenge());
-        peer = answer->from();
+        CO_TRY_ASSIGN(const auto answer, co_await ask_second_site(context, remote, peer, message));
+        if (answer.result() != proto::SiteAnswer::STALE) co_return Result<void>{};
+        message.set_challenge(answer.challenge());
+        peer = answer.from();
     }
     co_return fail(Code::kConflict, "it has not taken the message");
 }

@@ -73,8 +73,7 @@ class Pass {
           revision_(plan_.revision) {}
 
     Task<Result<void>> run() {
-        const auto marked = co_await commit_all(std::move(plan_.opening));
-        CO_TRY(marked);
+        CO_TRY(co_await commit_all(std::move(plan_.opening)));
         std::map<std::string, std::string> failures;  // by item
         std::uint64_t done = 0;
         for (DescriptionStep& step : plan_.steps) {
@@ -90,8 +89,7 @@ class Pass {
             }
         }
         if (done > 0) co_return Result<void>{};  // the next plan finds what is left
-        const auto closed = co_await commit_all(closing_of(plan_, revision_, failures));
-        CO_TRY(closed);
+        CO_TRY(co_await commit_all(closing_of(plan_, revision_, failures)));
         has_settled_ = failures.empty();
         if (failures.empty()) co_return Result<void>{};
         co_return fail(Code::kInvalid, failures.begin()->second);
@@ -111,9 +109,7 @@ class Pass {
             co_return Result<void>{};
         }
         if (command.change_access().has_erase_key()) {
-            const auto ended =
-                co_await end_sessions(command.change_access().erase_key().access_key_id());
-            CO_TRY(ended);
+            CO_TRY(co_await end_sessions(command.change_access().erase_key().access_key_id()));
         }
         auto committed = co_await commit(std::move(command));
         co_return committed;
@@ -124,11 +120,10 @@ class Pass {
     Task<Result<void>> end_sessions(std::string key) {
         const meta::View view = context_->metadata->here();
         auto work = [&view, &key] { return meta::temporary_keys_from(view, key, 0); };
-        const auto ids = co_await runtime::run_blocking(&context_->world->pool, work,
-                                                        runtime::WorkKind::kComputes);
-        CO_TRY(ids);
+        CO_TRY_ASSIGN(const auto ids, co_await runtime::run_blocking(&context_->world->pool, work,
+                                                                     runtime::WorkKind::kComputes));
         std::vector<proto::Command> commands;
-        for (const std::string& id : *ids) {
+        for (const std::string& id : ids) {
             commands.emplace_back().mutable_delete_credential()->set_access_key_id(id);
         }
         auto committed = co_await commit_all(std::move(commands));
@@ -137,8 +132,7 @@ class Pass {
 
     Task<Result<void>> commit_all(std::vector<proto::Command> commands) {
         for (proto::Command& command : commands) {
-            const auto committed = co_await commit(std::move(command));
-            CO_TRY(committed);
+            CO_TRY(co_await commit(std::move(command)));
         }
         co_return Result<void>{};
     }
@@ -150,8 +144,7 @@ class Pass {
             CO_TRY_ASSIGN(*command.mutable_change_access()->mutable_revision(),
                           context_->metadata->here().access_revision());
         }
-        auto proposed = co_await asked_.propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        CO_TRY_ASSIGN(const proto::Answer answer, co_await asked_.propose(std::move(command)));
         switch (answer.status()) {
             case proto::Answer::OK:
                 ++revision_;
@@ -185,8 +178,7 @@ jobs::Step forget_some(const Context* context, meta::View view) {
     proto::HeardChanges& changes = *command.mutable_hear_description()->mutable_changes();
     changes.set_base(head.sum());
     for (const proto::HeardItem& item : items) changes.add_items()->set_name(item.name());
-    const auto forgotten = co_await context->metadata->propose(std::move(command));
-    CO_TRY(forgotten);
+    CO_TRY(co_await context->metadata->propose(std::move(command)));
     co_return jobs::Next::more();
 }
 
@@ -205,10 +197,9 @@ jobs::Step follow_some(const Context* context, jobs::Job* job, BucketQueue* buck
         return plan_from(*context, view, now_ms, buckets);
     };
     // Not in the background: a revocation must not wait for an idle moment.
-    auto plan =
-        co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY(plan);
-    Pass pass(context, job, std::move(*plan));
+    CO_TRY_ASSIGN(auto plan, co_await runtime::run_blocking(&context->world->pool, work,
+                                                            runtime::WorkKind::kComputes));
+    Pass pass(context, job, std::move(plan));
     const auto passed = co_await pass.run();
     if (pass.has_settled()) buckets->settle();
     if (!passed && passed.error().code != Code::kConflict)

@@ -55,8 +55,7 @@ proto::Command site_note(const proto::Site& site, const proto::SiteNews& news) {
 
 runtime::Task<Result<proto::Answer>> commit_for_site(meta::Group* metadata,
                                                      proto::Command command) {
-    auto proposed = co_await metadata->propose(std::move(command));
-    CO_TRY_ASSIGN(proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(proto::Answer answer, co_await metadata->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     co_return answer;
 }

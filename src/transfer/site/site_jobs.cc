@@ -100,9 +100,9 @@ jobs::Step keep_site_up(const Context* context, jobs::Job* job) {
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     if (site.revision() == 0) co_return jobs::Next::idle();  // it was never paired
     auto work = [&view] { return meta::site_upkeep(view); };
-    auto planned =
-        co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY_ASSIGN(const auto commands, planned);
+    CO_TRY_ASSIGN(
+        const auto commands,
+        co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes));
     Result<jobs::Next> next = commands.empty() ? jobs::Next::idle() : jobs::Next::more();
     for (const proto::Command& command : commands) {
         if (!job->goes_on()) break;

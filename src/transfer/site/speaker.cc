@@ -22,8 +22,8 @@ Task<Result<void>> forget_site_comparisons(meta::Group* metadata) {
         if (link.pairing() == 0 || link.verified_ms() == 0) continue;
         proto::Command command;
         command.mutable_note_comparison()->set_link(link.number());
-        const auto noted = co_await metadata->propose(std::move(command));
-        CO_TRY(noted);  // it is refused only if the link has gone
+        CO_TRY(co_await metadata->propose(
+            std::move(command)));  // it is refused only if the link has gone
     }
     co_return Result<void>{};
 }
@@ -38,31 +38,27 @@ SiteSpeaker::SiteSpeaker(const Context* context, std::string pairing, SiteLine l
     : context_(context), pairing_(std::move(pairing)), line_(std::move(line)), teller_(context) {}
 
 Task<Result<SiteSpeaker::Again>> SiteSpeaker::speak() {
-    auto read = co_await read_standing(context_);
-    CO_TRY_ASSIGN(SiteStanding here, read);
+    CO_TRY_ASSIGN(SiteStanding here, co_await read_standing(context_));
     if (!meta::is_first_site(here.site) || here.site.pairing() != pairing_) co_return Again::kLater;
     proto::SiteMessage message;
     if (!challenge_.empty() && !here.site.peer().empty()) {
-        auto composed = co_await compose(here.report);
-        CO_TRY_ASSIGN(message, composed);
+        CO_TRY_ASSIGN(message, co_await compose(here.report));
     }
     challenge_.clear();  // after a failure it only asks
     if (message.has_report()) {
         CO_TRY_ASSIGN(*message.mutable_baton(), shown_site_baton(*context_, here.site));
     }
-    auto answer =
-        co_await line_.exchange(here.site.peer(), std::move(message), runtime::Time::never());
-    CO_TRY(answer);
-    auto again = co_await hear(std::move(here), std::move(*answer));
+    CO_TRY_ASSIGN(auto answer, co_await line_.exchange(here.site.peer(), std::move(message),
+                                                       runtime::Time::never()));
+    auto again = co_await hear(std::move(here), std::move(answer));
     co_return again;
 }
 
 Task<Result<proto::SiteMessage>> SiteSpeaker::compose(proto::SiteReport report) {
     const meta::View view = context_->metadata->here();
     auto work = [this, &view] { return teller_.offer(view); };
-    const auto offer =
-        co_await runtime::run_blocking(&context_->world->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY(offer);
+    CO_TRY_ASSIGN(const auto offer, co_await runtime::run_blocking(&context_->world->pool, work,
+                                                                   runtime::WorkKind::kComputes));
     report.clear_second();
     report.clear_told_role();
     report.clear_is_ended();
@@ -71,7 +67,7 @@ Task<Result<proto::SiteMessage>> SiteSpeaker::compose(proto::SiteReport report) 
     proto::SiteMessage message;
     message.set_challenge(challenge_);
     *message.mutable_report() = std::move(report);
-    message.set_description(offer->SerializeAsString());
+    message.set_description(offer.SerializeAsString());
     co_return message;
 }
 
@@ -82,12 +78,10 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear(SiteStanding here, proto::Sit
         co_return again;
     }
     if (take_turn(answer, &here.report)) {
-        const auto noted = co_await note(&here);
-        CO_TRY(noted);
+        CO_TRY(co_await note(&here));
         co_return Again::kNow;
     }
-    const auto passed = co_await pass_site_baton(context_, &line_, here.site, answer.has_baton());
-    CO_TRY(passed);
+    CO_TRY(co_await pass_site_baton(context_, &line_, here.site, answer.has_baton()));
     challenge_ = answer.challenge();
     const bool is_asked = std::exchange(asked_, answer.asked()) != answer.asked();
     if (here.site.peer().empty()) {
@@ -113,8 +107,7 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_end(SiteStanding here,
         co_return again;
     }
     here.report.set_is_ended(true);
-    const auto noted = co_await note(&here);
-    CO_TRY(noted);
+    CO_TRY(co_await note(&here));
     co_return Again::kLater;
 }
 
@@ -133,8 +126,7 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     report.set_told_role(here.site.role());
     report.clear_is_ended();
     if (take_remainder(answer.remainder(), &report)) {
-        const auto forgotten = co_await forget_site_comparisons(context_->metadata);
-        CO_TRY(forgotten);
+        CO_TRY(co_await forget_site_comparisons(context_->metadata));
     }
     // This site's backlog was read before the message was sent, and the second site's state after
     // it arrived, so no change can be missed between the two.
@@ -142,12 +134,9 @@ Task<Result<SiteSpeaker::Again>> SiteSpeaker::hear_taken(SiteStanding here,
     if (here.site.role() == proto::Site::HANDING_OVER && report.first().doubted_buckets() > 0) {
         base::reached("transfer.hand-over-needs-comparison");
     }
-    const auto doubted = co_await doubt_altered_links(context_, &report);
-    CO_TRY(doubted);
-    const auto swept = co_await begin_sweeps(&report);
-    CO_TRY(swept);
-    const auto noted = co_await note(&here);
-    CO_TRY(noted);
+    CO_TRY(co_await doubt_altered_links(context_, &report));
+    CO_TRY(co_await begin_sweeps(&report));
+    CO_TRY(co_await note(&here));
     const bool takes_back = here.site.role() == proto::Site::TAKING_BACK;
     if (takes_back || (here.site.role() == proto::Site::HANDING_OVER && is_complete)) {
         proto::Command end = site_step(here.site, takes_back ? proto::ChangeSite::END_TAKE_BACK
@@ -175,8 +164,8 @@ Task<Result<void>> SiteSpeaker::begin_sweeps(proto::SiteReport* report) {
         proto::Command command;
         command.mutable_sweep_link()->set_link(link.number());
         command.mutable_sweep_link()->set_begins(proto::Link::ALL);
-        const auto begun = co_await context_->metadata->propose(std::move(command));
-        CO_TRY(begun);  // it is refused only if the link has gone
+        CO_TRY(co_await context_->metadata->propose(
+            std::move(command)));  // it is refused only if the link has gone
     }
     report->set_swept_after(recoveries_of(*report));
     report->set_follows_current(follows);
@@ -196,14 +185,12 @@ Task<Result<void>> SiteSpeaker::note(const SiteStanding* here) {
         heard.second().waiting() == 0 && heard.second().conflicts() == 0) {
         command.mutable_note_site()->set_followed(heard.told_revision());
     }
-    const auto noted = co_await commit_for_site(context_->metadata, std::move(command));
-    CO_TRY(noted);
+    CO_TRY(co_await commit_for_site(context_->metadata, std::move(command)));
     co_return Result<void>{};
 }
 
 Task<Result<SiteSpeaker::Again>> SiteSpeaker::change(proto::Command command) {
-    const auto changed = co_await commit_for_site(context_->metadata, std::move(command));
-    CO_TRY(changed);
+    CO_TRY(co_await commit_for_site(context_->metadata, std::move(command)));
     co_return Again::kNow;
 }
 

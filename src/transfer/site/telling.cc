@@ -225,8 +225,7 @@ runtime::Task<Result<proto::DescriptionReply>> hear_description(meta::Group* met
     if (offer.has_changes()) {
         proto::Command command;
         command.mutable_hear_description()->mutable_changes()->Swap(offer.mutable_changes());
-        auto proposed = co_await metadata->propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        CO_TRY_ASSIGN(const proto::Answer answer, co_await metadata->propose(std::move(command)));
         // After SETTING_CHANGED, the sum tells the first site that it must ask what is here.
         if (answer.status() != proto::Answer::OK &&
             answer.status() != proto::Answer::SETTING_CHANGED) {

@@ -54,8 +54,7 @@ Task<void> give_up_awaited(Process* process, base::NodeId node, std::shared_ptr<
 }
 
 Task<Result<void>> lose_metadata(runtime::World* world) {
-    auto moved = co_await world->disk.rename(std::string(node::kMetaDir), "lost");
-    CO_TRY(moved);
+    CO_TRY(co_await world->disk.rename(std::string(node::kMetaDir), "lost"));
     auto synced = co_await world->disk.sync_dir("");
     co_return synced;
 }

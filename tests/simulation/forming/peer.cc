@@ -16,11 +16,10 @@ Task<void> close_node(PeerProcess* process) {
 }
 
 Task<Result<void>> form_and_open(PeerProcess* process, node::Options options) {
-    auto formed = co_await node::form_data_dir(process->world, &process->keys, options);
-    CO_TRY(formed);
+    CO_TRY(co_await node::form_data_dir(process->world, &process->keys, options));
     std::vector<runtime::World*> io{process->world};
-    auto opened = co_await node::Node::open(process->world, std::move(io), &process->keys, options);
-    CO_TRY_ASSIGN(process->node, opened);
+    CO_TRY_ASSIGN(process->node, co_await node::Node::open(process->world, std::move(io),
+                                                           &process->keys, options));
     co_return Result<void>{};
 }
 

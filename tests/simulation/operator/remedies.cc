@@ -50,42 +50,36 @@ Task<Result<void>> recover_with(node::Process process, node::Options options, st
     runtime::Disk* const elsewhere = &process.control->disk;
     const std::string file = backup.empty() ? "" : "metadata-backup";
     if (!backup.empty()) {
-        auto written = co_await runtime::write_file(elsewhere, file, std::move(backup));
-        CO_TRY(written);
+        CO_TRY(co_await runtime::write_file(elsewhere, file, std::move(backup)));
     }
-    auto plan =
-        co_await node::plan_recovery(world, options, file.empty() ? nullptr : elsewhere, file);
-    CO_TRY(plan);
-    if (plan->is_done) co_return Result<void>{};
-    if (std::ranges::contains(plan->others, node::Awaited::Has::kNewer, &node::Awaited::has)) {
+    CO_TRY_ASSIGN(auto plan, co_await node::plan_recovery(
+                                 world, options, file.empty() ? nullptr : elsewhere, file));
+    if (plan.is_done) co_return Result<void>{};
+    if (std::ranges::contains(plan.others, node::Awaited::Has::kNewer, &node::Awaited::has)) {
         co_return fail(Code::kPrecondition, "it says STOP: another node has newer metadata");
     }
-    co_return co_await node::perform_recovery(world, std::move(options), std::move(*plan));
+    co_return co_await node::perform_recovery(world, std::move(options), std::move(plan));
 }
 
 Task<Result<void>> work_on_metadata(node::Process process, node::Options options, Remedy remedy,
                                     std::string backup) {
-    auto set = co_await disks::DiskSet::open(process.control, process.drives,
-                                             node::set_options(process.control, options.disks));
-    CO_TRY(set);
-    options.disks.set = set->get();
-    runtime::World* const world = (*set)->world();
+    CO_TRY_ASSIGN(auto set,
+                  co_await disks::DiskSet::open(process.control, process.drives,
+                                                node::set_options(process.control, options.disks)));
+    options.disks.set = set.get();
+    runtime::World* const world = set->world();
     if (remedy == Remedy::kRejoin) {
-        auto checked = co_await node::check_rejoin(world);
-        CO_TRY(checked);
+        CO_TRY(co_await node::check_rejoin(world));
         co_return co_await node::rejoin(world);
     }
     if (remedy == Remedy::kDropUnknownShards) {
-        auto kept = co_await node::count_kept_shards(world, options);
-        CO_TRY(kept);
-        if (!kept->awaited.empty())
+        CO_TRY_ASSIGN(auto kept, co_await node::count_kept_shards(world, options));
+        if (!kept.awaited.empty())
             co_return fail(Code::kPrecondition, "it says STOP: some did not come back");
         co_return co_await node::release_kept_shards(world);
     }
     if (remedy == Remedy::kRenameEpochFile) {
-        auto renamed =
-            co_await world->disk.rename(std::string(cluster::kEpochFile), "cluster.epoch.old");
-        CO_TRY(renamed);
+        CO_TRY(co_await world->disk.rename(std::string(cluster::kEpochFile), "cluster.epoch.old"));
         co_return co_await world->disk.sync_dir("");
     }
     co_return co_await recover_with(process, std::move(options),
@@ -94,11 +88,9 @@ Task<Result<void>> work_on_metadata(node::Process process, node::Options options
 
 Task<Result<void>> replace_offline(node::Process process, node::DiskOptions options,
                                    std::string old_path, std::string new_path) {
-    auto old = co_await node::find_missing_disk(process, options, std::move(old_path));
-    CO_TRY(old);
-    auto added =
-        co_await node::replace_missing_disk(process, options, old->number, std::move(new_path));
-    CO_TRY(added);
+    CO_TRY_ASSIGN(auto old,
+                  co_await node::find_missing_disk(process, options, std::move(old_path)));
+    CO_TRY(co_await node::replace_missing_disk(process, options, old.number, std::move(new_path)));
     co_return Result<void>{};
 }
 

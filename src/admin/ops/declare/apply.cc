@@ -56,18 +56,16 @@ class Performance {
     Task<Result<std::uint64_t>> run() {
         std::uint64_t resumes_ms = 0;
         for (int tried = 0; tried < kMostTries; ++tried) {
-            auto viewed = co_await node_->metadata->view();
-            CO_TRY_ASSIGN(at_.view, viewed);
+            CO_TRY_ASSIGN(at_.view, co_await node_->metadata->view());
             auto work = [this] { return item_->next(at_); };
-            auto planned = co_await runtime::run_blocking(&node_->control->pool, work,
-                                                          runtime::WorkKind::kComputes);
-            CO_TRY_ASSIGN(proto::Command command, planned);
+            CO_TRY_ASSIGN(proto::Command command,
+                          co_await runtime::run_blocking(&node_->control->pool, work,
+                                                         runtime::WorkKind::kComputes));
             if (command.body_case() == proto::Command::BODY_NOT_SET) co_return resumes_ms;
             const proto::Credential& key = command.change_access().put_key().credential();
             resumes_ms = std::max(
                 {resumes_ms, iam::resumes_at(command), key.is_inactive() ? 0 : key.stopped_ms()});
-            auto taken = co_await take(std::move(command));
-            CO_TRY(taken);
+            CO_TRY(co_await take(std::move(command)));
         }
         co_return fail(Code::kUnavailable, "others keep changing it");
     }
@@ -93,8 +91,7 @@ class Performance {
         if (command.has_set_encryption()) {
             const bool is_on = command.set_encryption().encryption().is_on();
             const EncryptionRequest request{.action = is_on ? "on" : "off"};
-            auto set = co_await set_encryption(&keys, request);
-            CO_TRY(set);
+            CO_TRY(co_await set_encryption(&keys, request));
             co_return Result<void>{};
         }
         if (command.change_access().has_put_key()) {
@@ -108,8 +105,7 @@ class Performance {
                                                             at_.view, std::move(*newcomer));
             if (!ended) co_return std::unexpected(ended.error().as_error());
         }
-        auto proposed = co_await asked_.propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+        CO_TRY_ASSIGN(const proto::Answer answer, co_await asked_.propose(std::move(command)));
         switch (answer.status()) {
             case proto::Answer::OK:
             case proto::Answer::ACCESS_CHANGED:
@@ -148,9 +144,8 @@ Error error_of_faults(const std::string& source, std::vector<transfer::Declarati
 Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
                                                    const transfer::Declaration* declaration,
                                                    ApplyRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    declare::Attempt at{node->whole,    declaration,   std::move(*viewed),
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    declare::Attempt at{node->whole,    declaration,   std::move(viewed),
                         request.caller, request.force, 0};
     at.is_start = request.text.empty();
     auto work = [&]() -> Result<declare::Plan> {
@@ -158,9 +153,8 @@ Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
         at.survey = std::make_shared<const declare::Survey>(std::move(survey));
         return declare::plan_of(at, request.source);
     };
-    auto planned =
-        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
-    CO_TRY_ASSIGN(declare::Plan plan, planned);
+    CO_TRY_ASSIGN(declare::Plan plan, co_await runtime::run_blocking(&node->control->pool, work,
+                                                                     runtime::WorkKind::kComputes));
     node->waive_record();  // each change leaves its own
     std::uint64_t resumes_ms = 0;
     for (std::size_t i = 0; i < plan.items.size() && !request.dry_run; ++i) {

@@ -39,10 +39,8 @@ Result<NamedDisk> disk_known_here(const DiskCall& node, base::NodeId owner,
 
 // Knows of every disk that was added before the call.
 Task<Result<NamedDisk>> find_named_disk(DiskCall* node, std::string owner, std::string typed) {
-    const auto confirmed = co_await node->metadata->view();
-    CO_TRY(confirmed);
-    auto found = co_await owner_named(node, owner);
-    CO_TRY_ASSIGN(const base::NodeId id, found);
+    CO_TRY(co_await node->metadata->view());
+    CO_TRY_ASSIGN(const base::NodeId id, co_await owner_named(node, owner));
     CO_TRY_ASSIGN(NamedDisk disk, disk_known_here(*node, id, typed));
     if (!owner.empty() && disk.node != id) {
         co_return fail(Code::kInvalid, fmt::format("{} is no disk of {}", disk.name, owner));
@@ -63,8 +61,7 @@ Result<void> check_has_no_replacement(const cluster::Roster& roster, const Named
 }  // namespace
 
 Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request) {
-    auto found = co_await owner_named(call, request.node);
-    CO_TRY_ASSIGN(const base::NodeId only, found);
+    CO_TRY_ASSIGN(const base::NodeId only, co_await owner_named(call, request.node));
     ClusterStatus status = co_await cluster_status_for_alarms(call);
     DiskList list{.incomplete = status.error.value_or("")};
     if (!status.view && only != call->facts.node)
@@ -85,46 +82,38 @@ Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request) {
 }
 
 Task<Result<FreePaths>> list_free_paths(DiskCall* node, DisksRequest request) {
-    auto found = co_await owner_named(node, request.node);
-    CO_TRY(found);
+    CO_TRY_ASSIGN(auto found, co_await owner_named(node, request.node));
     DiskOrder order{.action = "free"};
-    auto outcome = co_await ask_owner(node, *found, std::move(order));
-    CO_TRY(outcome);
-    co_return std::move(outcome->free);
+    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, found, std::move(order)));
+    co_return std::move(outcome.free);
 }
 
 Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request) {
-    auto found = co_await owner_named(node, request.node);
-    CO_TRY(found);
+    CO_TRY_ASSIGN(auto found, co_await owner_named(node, request.node));
     DiskOrder order{.action = "add",
                     .path = request.path,
                     .is_from_shell = request.caller == nullptr,
                     .same_device = request.same_device};
-    auto outcome = co_await ask_owner(node, *found, std::move(order));
-    CO_TRY(outcome);
-    co_return std::move(outcome->added);
+    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, found, std::move(order)));
+    co_return std::move(outcome.added);
 }
 
 Task<Result<AddedDisk>> replace_disk(DiskCall* node, ReplaceDiskRequest request) {
-    auto found = co_await find_named_disk(node, request.node, request.disk);
-    CO_TRY_ASSIGN(const NamedDisk old, found);
+    CO_TRY_ASSIGN(const NamedDisk old, co_await find_named_disk(node, request.node, request.disk));
     CO_TRY(check_has_no_replacement(node->cluster->roster(), old));
     DiskOrder order{.action = "add",
                     .path = request.path.empty() ? old.path : request.path,
                     .disk_id = old.id.hex(),
                     .is_from_shell = request.caller == nullptr,
                     .same_device = request.same_device};
-    auto outcome = co_await ask_owner(node, old.node, std::move(order));
-    CO_TRY(outcome);
-    co_return std::move(outcome->added);
+    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, old.node, std::move(order)));
+    co_return std::move(outcome.added);
 }
 
 Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request) {
-    auto found = co_await find_named_disk(node, request.node, request.disk);
-    CO_TRY_ASSIGN(const NamedDisk disk, found);
-    auto drained =
-        co_await node->cluster->keeper().disks().drain(disk.id, request.agreed, node->changes());
-    CO_TRY_ASSIGN(const cluster::DrainPlan plan, drained);
+    CO_TRY_ASSIGN(const NamedDisk disk, co_await find_named_disk(node, request.node, request.disk));
+    CO_TRY_ASSIGN(const cluster::DrainPlan plan, co_await node->cluster->keeper().disks().drain(
+                                                     disk.id, request.agreed, node->changes()));
     DiskDrain answer{disk.name, disk.id.hex(), !plan.must_ask() || request.agreed};
     if (answer.draining) co_return answer;
     node->waive_record();
@@ -139,25 +128,21 @@ Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request) {
 }
 
 Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest request) {
-    auto found = co_await find_named_disk(node, request.node, request.disk);
-    CO_TRY_ASSIGN(const NamedDisk disk, found);
-    const auto done = co_await node->cluster->keeper().disks().undrain(disk.id, node->changes());
-    CO_TRY(done);
+    CO_TRY_ASSIGN(const NamedDisk disk, co_await find_named_disk(node, request.node, request.disk));
+    CO_TRY(co_await node->cluster->keeper().disks().undrain(disk.id, node->changes()));
     co_return DiskDrain{disk.name, disk.id.hex()};
 }
 
 Task<Result<DiskRemoval>> remove_disk(DiskCall* node, RemoveDiskRequest request) {
-    auto found = co_await find_named_disk(node, request.node, request.disk);
-    CO_TRY_ASSIGN(const NamedDisk disk, found);
+    CO_TRY_ASSIGN(const NamedDisk disk, co_await find_named_disk(node, request.node, request.disk));
     DiskRemoval answer{disk.name, disk.id.hex(), disk.path, true};
     cluster::DiskVerbs& verbs = node->cluster->keeper().disks();
     if (!request.lost) {
-        const auto removed = co_await verbs.remove(disk.id, node->changes());
-        CO_TRY(removed);
+        CO_TRY(co_await verbs.remove(disk.id, node->changes()));
         co_return answer;
     }
-    auto asked = co_await verbs.remove_lost(disk.id, request.agreed, node->changes());
-    CO_TRY_ASSIGN(const cluster::NodeLoss loss, asked);
+    CO_TRY_ASSIGN(const cluster::NodeLoss loss,
+                  co_await verbs.remove_lost(disk.id, request.agreed, node->changes()));
     if (loss.is_removed) co_return answer;
     node->waive_record();
     answer.removed = false;
@@ -183,9 +168,8 @@ Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request
             fmt::format("{} has several disks: name one, as `hamster disk list` shows it",
                         node->facts.name));
     }
-    auto outcome = co_await ask_owner(node, owner, std::move(order));
-    CO_TRY(outcome);
-    co_return std::move(outcome->accepted);
+    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, owner, std::move(order)));
+    co_return std::move(outcome.accepted);
 }
 
 }  // namespace hamster::admin

@@ -34,8 +34,7 @@ Result<proto::DiskHealth> own_disk_with(const DiskCall& node, const std::string&
 }
 
 Task<Result<DiskOutcome>> add_own_disk(DiskCall* node, DiskOrder order) {
-    const auto confirmed = co_await node->metadata->view();
-    CO_TRY(confirmed);
+    CO_TRY(co_await node->metadata->view());
     if (node->metadata->level() < meta::kHasDisksFrom) {
         co_return fail(Code::kUnavailable,
                        fmt::format("several disks need level {}: upgrade all nodes to {}. `hamster "
@@ -52,11 +51,9 @@ Task<Result<DiskOutcome>> add_own_disk(DiskCall* node, DiskOrder order) {
         replaced = name_of_disk(node->facts.name, old.disk().number());
     }
     if (!order.is_from_shell) {
-        const auto allowed = co_await check_is_set_aside(node->disks, wanted.path);
-        CO_TRY(allowed);
+        CO_TRY(co_await check_is_set_aside(node->disks, wanted.path));
     }
-    auto made = co_await node->disks->add(std::move(wanted));
-    CO_TRY_ASSIGN(const proto::Disk row, made);
+    CO_TRY_ASSIGN(const proto::Disk row, co_await node->disks->add(std::move(wanted)));
     AddedDisk added{.disk = name_of_disk(node->facts.name, row.number()),
                     .disk_id = meta::disk_id_of(row).hex(),
                     .path = row.path(),
@@ -76,8 +73,7 @@ Task<Result<DiskOutcome>> accept_own_disk(DiskCall* node, std::string id) {
         answer.disk = name_of_disk(answer.node, before.disk().number());
         answer.was_degraded = before.reason();
     }
-    const auto accepted = co_await node->disks->accept(meta::disk_id_of(before.disk()));
-    CO_TRY(accepted);
+    CO_TRY(co_await node->disks->accept(meta::disk_id_of(before.disk())));
     co_return DiskOutcome{.accepted = std::move(answer)};
 }
 
@@ -120,9 +116,8 @@ Task<Result<std::string>> answer_disks(Backend* node, std::string payload) {
         co_return fail(Code::kUnavailable, "the node starts or stops");
     CO_TRY_ASSIGN(DiskOrder order, disk_message_in<DiskOrder>(payload));
     DiskCall call(node);
-    auto outcome = co_await carry_out_here(&call, std::move(order));
-    CO_TRY(outcome);
-    co_return boost::json::serialize(to_json(std::move(*outcome)));
+    CO_TRY_ASSIGN(auto outcome, co_await carry_out_here(&call, std::move(order)));
+    co_return boost::json::serialize(to_json(std::move(outcome)));
 }
 
 }  // namespace hamster::admin

@@ -192,8 +192,8 @@ Task<Result<AuditExportState>> replace_export(FeedCall* node, StoredExport old,
         put.set_begins_anew(has_moved);
         return command;
     };
-    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::propose_sealed(node->changes(), std::move(make)));
     if (answer.status() != proto::Answer::OK) {
         co_return fail(Code::kConflict, answer.detail() + ": try again");
     }
@@ -212,8 +212,7 @@ Task<Result<AuditExportState>> replace_export(FeedCall* node, StoredExport old,
 }  // namespace
 
 Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing /*request*/) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     CO_TRY_ASSIGN(const StoredExport stored, stored_export(view));
     if (!stored.exists()) co_return AuditExportState();
     CO_TRY_ASSIGN(const meta::FeedBacklog backlog,
@@ -250,9 +249,8 @@ Result<void> check_export_request(const AuditExportRequest& request) {
 }
 
 Task<Result<AuditExportState>> set_audit_export(FeedCall* node, AuditExportRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(StoredExport old, stored_export(*viewed));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(StoredExport old, stored_export(viewed));
     if (request.keep_ca && request.ca.empty()) request.ca = old.target.ca();
     CO_TRY_ASSIGN(proto::FeedTarget target, plan_export(request));
     CO_TRY_ASSIGN(proto::TargetSecrets secrets,
@@ -270,9 +268,8 @@ Task<Result<AuditExportState>> set_audit_export(FeedCall* node, AuditExportReque
 }
 
 Task<Result<AuditExportState>> stop_audit_export(FeedCall* node, Nothing request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(StoredExport old, stored_export(*viewed));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(StoredExport old, stored_export(viewed));
     if (!old.is_on()) {
         auto state = co_await get_audit_export(node, request);
         co_return state;

@@ -12,8 +12,7 @@
 namespace hamster::admin {
 
 runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY_ASSIGN(const meta::View view, viewed);
+    CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     CO_TRY(needs_feed(view));
     CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
     if (!bucket) {

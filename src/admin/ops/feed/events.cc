@@ -295,8 +295,7 @@ Task<Result<Events>> read_events(EventsCall* node, EventsRequest request) {
         node->control->clock.now() +
         std::chrono::seconds(std::min(request.wait_seconds, kMaxEventWaitSeconds));
     while (true) {
-        auto read = co_await read_events_once(node, &request);
-        CO_TRY_ASSIGN(Events events, std::move(read));
+        CO_TRY_ASSIGN(Events events, co_await read_events_once(node, &request));
         if (events.broken && !request.report_breaks) {
             co_return fail(
                 Code::kPrecondition,

@@ -95,15 +95,15 @@ Task<Result<void>> check_history_reaches(FeedCall* node, const meta::View* view,
     const std::uint64_t created_ms = view->shown_date(bucket->row.created_ms());
     if (moment->at_ms >= created_ms) co_return Result<void>();
     auto work = [view, moment] { return had_any_version(*view, *moment); };
-    const auto had_any =
-        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kBackground);
-    CO_TRY(had_any);
+    CO_TRY_ASSIGN(
+        const auto had_any,
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kBackground));
     CO_TRY_ASSIGN(const proto::Level level, view->level());
-    if (*had_any && level.level() >= meta::kHasSitesFrom) co_return Result<void>();
+    if (had_any && level.level() >= meta::kHasSitesFrom) co_return Result<void>();
     const std::string_view advice =
-        *had_any ? "To go back further, finish the upgrade to level 13"
-                 : "Choose a later time, or a prefix that has copied versions of that time. A time "
-                   "without a zone is in UTC";
+        had_any ? "To go back further, finish the upgrade to level 13"
+                : "Choose a later time, or a prefix that has copied versions of that time. A time "
+                  "without a zone is in UTC";
     co_return fail(
         Code::kInvalid,
         fmt::format("bucket {} did not exist at {}: it was made at {}. {}", bucket->row.name(),
@@ -229,16 +229,14 @@ Result<std::optional<proto::Restore>> restore_asked_for(const meta::View& view,
 }  // namespace
 
 Task<Result<RestorePreview>> preview_restore(FeedCall* node, RestorePreviewRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
-    CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, *viewed));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(viewed, request.bucket));
+    CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, viewed));
     CO_TRY_ASSIGN(const feed::BucketMoment moment, moment_to_restore(bucket, request, now_ms));
-    const auto reached = co_await check_history_reaches(node, &*viewed, &bucket, &moment);
-    CO_TRY(reached);
-    const auto page = co_await node->feed->restores().preview(moment, request.after.value_or(""));
-    CO_TRY(page);
-    auto work = [&] { return preview_of(*viewed, bucket, *page, now_ms); };
+    CO_TRY(co_await check_history_reaches(node, &viewed, &bucket, &moment));
+    CO_TRY_ASSIGN(const auto page,
+                  co_await node->feed->restores().preview(moment, request.after.value_or("")));
+    auto work = [&] { return preview_of(viewed, bucket, page, now_ms); };
     auto preview =
         co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kBackground);
     CO_TRY(preview);
@@ -254,13 +252,11 @@ Task<Result<RestorePreview>> preview_restore(FeedCall* node, RestorePreviewReque
 }
 
 Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(*viewed, request.bucket));
-    CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, *viewed));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const BucketToRestore bucket, bucket_to_restore(viewed, request.bucket));
+    CO_TRY_ASSIGN(const std::uint64_t now_ms, now_for_restore(node, viewed));
     CO_TRY_ASSIGN(const feed::BucketMoment moment, moment_to_restore(bucket, request, now_ms));
-    const auto reached = co_await check_history_reaches(node, &*viewed, &bucket, &moment);
-    CO_TRY(reached);
+    CO_TRY(co_await check_history_reaches(node, &viewed, &bucket, &moment));
     const std::string& asked = request.asked.empty() ? request.to : request.asked;
     proto::Command command;
     proto::BeginRestore& begin = *command.mutable_begin_restore();
@@ -269,8 +265,8 @@ Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest reque
     begin.set_prefix(moment.prefix);
     if (asked.size() <= meta::kMaxRestoreAskedBytes) begin.set_asked(asked);
     begin.set_expected_keys(request.expected_keys);
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     const bool has_begun = answer.status() == proto::Answer::OK;
 
     auto after = co_await node->metadata->view();
@@ -291,9 +287,8 @@ Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequest reque
 }
 
 Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const auto restore, restore_asked_for(viewed, request));
     LastRestore last;
     if (restore) last.restore = job_of_restore(request.bucket, *restore);
     if (last.restore) last.report = wording::outcome_report(*last.restore);
@@ -301,15 +296,14 @@ Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request) {
 }
 
 Task<Result<LastRestore>> stop_restore(FeedCall* node, RestoreRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const auto restore, restore_asked_for(*viewed, request));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const auto restore, restore_asked_for(viewed, request));
     if (restore && restore->state() == proto::Restore::RUNNING) {
         proto::Command command;
         command.mutable_stop_restore()->set_bucket_id(restore->bucket_id());
         command.mutable_stop_restore()->set_id(restore->id());
-        auto proposed = co_await node->changes()->propose(std::move(command));
-        CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+        CO_TRY_ASSIGN(const proto::Answer answer,
+                      co_await node->changes()->propose(std::move(command)));
         const bool has_ended = answer.status() == proto::Answer::OK ||
                                answer.status() == proto::Answer::RESTORE_CHANGED;
         if (!has_ended) co_return fail(Code::kConflict, answer.detail());

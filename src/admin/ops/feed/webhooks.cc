@@ -58,9 +58,8 @@ Result<WebhookRows> find_webhook(const meta::View& view, const std::string& name
 
 // With nothing of a view left, so that the caller may wait.
 Task<Result<WebhookRows>> load_webhook(FeedCall* node, std::string name) {
-    const auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    co_return find_webhook(*viewed, name);
+    CO_TRY_ASSIGN(const auto viewed, co_await node->metadata->view());
+    co_return find_webhook(viewed, name);
 }
 
 // By the name of the webhook. Not for a loop.
@@ -258,10 +257,9 @@ proto::Command webhook_command(const feed::Context& feed, const WebhookDraft& dr
 
 Task<Result<WebhookDraft>> draft_webhook(FeedCall* node, const WebhookRequest* request,
                                          bool is_new) {
-    const auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
+    CO_TRY_ASSIGN(const auto viewed, co_await node->metadata->view());
     CO_TRY_ASSIGN(WebhookDraft draft,
-                  webhook_before(*viewed, node->feed->context(), request->name, is_new));
+                  webhook_before(viewed, node->feed->context(), request->name, is_new));
     const proto::Webhook::Dialect dialect = draft.target.webhook().dialect();
     CO_TRY(set_webhook(*request, &draft));
     draft.changes_dialect = !is_new && draft.target.webhook().dialect() != dialect;
@@ -277,8 +275,7 @@ Task<Result<SavedWebhook>> save_webhook(FeedCall* node, WebhookRequest request, 
         }
         saved.signing_secret = request.signing_secret = feed::new_signing_secret(feed->keys);
     }
-    auto drafted = co_await draft_webhook(node, &request, is_new);
-    CO_TRY_ASSIGN(WebhookDraft draft, drafted);
+    CO_TRY_ASSIGN(WebhookDraft draft, co_await draft_webhook(node, &request, is_new));
     saved.shown_url = draft.target.url();
     if (draft.changes_dialect) {
         std::function<Result<WebhookBuckets>(const meta::View&)> find =
@@ -286,15 +283,14 @@ Task<Result<SavedWebhook>> save_webhook(FeedCall* node, WebhookRequest request, 
             TRY_ASSIGN(auto all, buckets_of_webhooks(view));
             return std::move(all[name]);
         };
-        auto found = co_await read_on_pool<WebhookBuckets>(node, std::move(find));
-        CO_TRY(found);
-        saved.stale_buckets = std::move(*found);
+        CO_TRY_ASSIGN(auto found, co_await read_on_pool<WebhookBuckets>(node, std::move(find)));
+        saved.stale_buckets = std::move(found);
     }
     std::function<proto::Command()> make = [feed, draft = std::move(draft)] {
         return webhook_command(*feed, draft);
     };
-    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::propose_sealed(node->changes(), std::move(make)));
     if (answer.status() == proto::Answer::OK) co_return saved;
     co_return fail(Code::kConflict,
                    answer.status() == proto::Answer::SETTING_CHANGED
@@ -400,8 +396,7 @@ Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context&
 }
 
 Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request) {
-    auto loaded = co_await load_webhook(node, request.name);
-    CO_TRY_ASSIGN(const WebhookRows rows, loaded);
+    CO_TRY_ASSIGN(const WebhookRows rows, co_await load_webhook(node, request.name));
     CO_TRY_ASSIGN(
         const auto receiver,
         feed::WebhookReceiver::open(&node->feed->context(), rows.target, rows.cursor.begun()));
@@ -428,18 +423,14 @@ Task<Result<SkippedEvents>> skip_webhook_events(FeedCall* node, SkipRequest requ
     if (request.event.has_value() == request.all) {
         co_return fail(Code::kInvalid, "name the event to skip, or say that all are skipped");
     }
-    auto loaded = co_await load_webhook(node, request.name);
-    CO_TRY_ASSIGN(const WebhookRows before, loaded);
+    CO_TRY_ASSIGN(const WebhookRows before, co_await load_webhook(node, request.name));
     std::function<Result<std::uint64_t>(const meta::View&)> find = [&request](const auto& view) {
         return end_of_skip(view, request);
     };
-    const auto end = co_await read_on_pool<std::uint64_t>(node, std::move(find));
-    CO_TRY(end);
-    if (*end == 0) co_return SkippedEvents{};
-    const auto skipped = co_await commit(node, webhook_move(before, *end));
-    CO_TRY(skipped);
-    auto reloaded = co_await load_webhook(node, request.name);
-    CO_TRY_ASSIGN(const WebhookRows after, reloaded);
+    CO_TRY_ASSIGN(const auto end, co_await read_on_pool<std::uint64_t>(node, std::move(find)));
+    if (end == 0) co_return SkippedEvents{};
+    CO_TRY(co_await commit(node, webhook_move(before, end)));
+    CO_TRY_ASSIGN(const WebhookRows after, co_await load_webhook(node, request.name));
     const proto::FeedCursor& cursor = after.cursor;
     co_return SkippedEvents{
         .skipped = cursor.skipped() - std::min(cursor.skipped(), before.cursor.skipped()),
@@ -453,12 +444,10 @@ Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request) {
         TRY(find_webhook(view, request.name));
         return Nothing{};
     };
-    const auto checked = co_await read_on_pool<Nothing>(node, std::move(check));
-    CO_TRY(checked);
+    CO_TRY(co_await read_on_pool<Nothing>(node, std::move(check)));
     proto::Command command;
     command.mutable_delete_target()->set_name(request.name);
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY(proposed);
+    CO_TRY(co_await node->changes()->propose(std::move(command)));
     co_return Nothing{};  // the only refusal: somebody else has just removed it
 }
 

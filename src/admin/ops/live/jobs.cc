@@ -147,9 +147,9 @@ Task<Result<std::string>> answer_jobs(JobsCall node) {
 
 Task<Result<JobList>> list_jobs(JobsCall* node, JobsRequest request) {
     MembersQuestion question{.method = cluster::kJobs, .since = "0.13.0", .only = request.node};
-    const auto answers = co_await ask_members(node, std::move(question), answer_jobs(*node));
-    CO_TRY(answers);
-    auto merge = [&] { return merged_jobs(*answers, request); };
+    CO_TRY_ASSIGN(const auto answers,
+                  co_await ask_members(node, std::move(question), answer_jobs(*node)));
+    auto merge = [&] { return merged_jobs(answers, request); };
     JobList list =
         co_await runtime::run_blocking(&node->control->pool, merge, runtime::WorkKind::kComputes);
     co_return list;

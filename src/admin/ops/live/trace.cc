@@ -169,10 +169,9 @@ Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request) {
     CO_TRY_ASSIGN(const TraceCursor cursor, parse_trace_cursor(request.cursor));
     const std::string payload = boost::json::serialize(to_json(std::move(request)));
     MembersQuestion question{.method = cluster::kTrace, .since = "0.15.0", .payload = payload};
-    const auto answers =
-        co_await ask_members(node, std::move(question), answer_trace(*node, payload));
-    CO_TRY(answers);
-    auto merge = [&] { return merged_traces(*answers, cursor); };
+    CO_TRY_ASSIGN(const auto answers,
+                  co_await ask_members(node, std::move(question), answer_trace(*node, payload)));
+    auto merge = [&] { return merged_traces(answers, cursor); };
     TraceNews news =
         co_await runtime::run_blocking(&node->control->pool, merge, runtime::WorkKind::kComputes);
     news.notes = std::move(notes);

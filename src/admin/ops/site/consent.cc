@@ -140,11 +140,9 @@ runtime::Task<Result<Nothing>> decide_consent(Call* node, ConsentDecision reques
     std::function<Result<Commands>(const meta::View&)> plan = [&choices](const meta::View& view) {
         return consent_parts::plan(view, choices);
     };
-    auto planned = co_await read_on_pool<Commands>(node, std::move(plan));
-    CO_TRY(planned);
-    for (proto::Command& command : *planned) {
-        const auto committed = co_await commit(node, std::move(command));
-        CO_TRY(committed);
+    CO_TRY_ASSIGN(auto planned, co_await read_on_pool<Commands>(node, std::move(plan)));
+    for (proto::Command& command : planned) {
+        CO_TRY(co_await commit(node, std::move(command)));
     }
     co_return Nothing{};
 }

@@ -140,8 +140,7 @@ runtime::Task<Result<SiteAllowance>> allow_at_site(Call* node, SiteAllowance req
     allowed.set_tags(request.tags);
     allowed.set_public_acls(request.public_acls);
     allowed.set_deletes(request.deletes);
-    const auto committed = co_await commit(node, std::move(command));
-    CO_TRY(committed);
+    CO_TRY(co_await commit(node, std::move(command)));
     co_return request;
 }
 

@@ -73,8 +73,8 @@ Task<Result<proto::Remote>> commit_with_secret(TransferCall* node, proto::Comman
         }
         return command;
     };
-    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::propose_sealed(node->changes(), std::move(make)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     co_return command.change_site().remote();
 }
@@ -103,9 +103,9 @@ Task<Result<PairedSite>> lead(TransferCall* node, proto::Command command, proto:
     remote.set_access_key_id(meta::pairing_key_id(token.pairing.view()));
     command.mutable_change_site()->set_pairing(std::string(token.pairing.view()));
     *command.mutable_change_site()->mutable_remote() = std::move(remote);
-    auto sealed = co_await commit_with_secret(node, std::move(command), token.secret_key());
-    CO_TRY(sealed);
-    PairedSite paired = co_await try_remote(node, std::move(*sealed), "");
+    CO_TRY_ASSIGN(auto sealed,
+                  co_await commit_with_secret(node, std::move(command), token.secret_key()));
+    PairedSite paired = co_await try_remote(node, std::move(sealed), "");
     paired.token = transfer::write_site_token(token);
     co_return paired;
 }
@@ -162,8 +162,7 @@ Task<Result<PairedSite>> pair_as_second(TransferCall* node, SiteStanding here,
     command.mutable_change_site()->set_pairing(std::string(token.pairing.view()));
     command.mutable_change_site()->set_peer(std::string(token.cluster.view()));
     command.mutable_change_site()->set_generation(token.generation);
-    const auto done = co_await commit_with_secret(node, std::move(command), token.secret_key());
-    CO_TRY(done);
+    CO_TRY(co_await commit_with_secret(node, std::move(command), token.secret_key()));
     co_return paired;
 }
 
@@ -177,8 +176,7 @@ Task<Result<PairedSite>> promote(TransferCall* node, SiteStanding here, proto::R
     if (is_promise) command.mutable_change_site()->set_turn(here.news.turn());
     Result<PairedSite> paired = PairedSite{.role = "alone"};
     if (next.url().empty()) {
-        const auto done = co_await commit(node, std::move(command));
-        CO_TRY(done);
+        CO_TRY(co_await commit(node, std::move(command)));
     } else {
         paired =
             co_await lead(node, std::move(command), std::move(next), here.site.generation() + 1);
@@ -208,9 +206,8 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
         node->waive_record();
         co_return answer;
     }
-    auto promoted =
-        co_await promote(node, std::move(*here), std::move(next), answer.nothing_missing);
-    CO_TRY_ASSIGN(answer.paired, promoted);
+    CO_TRY_ASSIGN(answer.paired, co_await promote(node, std::move(*here), std::move(next),
+                                                  answer.nothing_missing));
     answer.done = true;
     co_return answer;
 }
@@ -257,10 +254,9 @@ Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
     if (request.url || request.ca) {
         CO_TRY(site_ops::check_may_pair(node, request.caller));
     }
-    const auto here = co_await site_ops::standing_of(node);
-    CO_TRY(here);
-    if (!meta::is_first_site(here->site)) co_return refuse_in_role(here->site);
-    proto::Command command = transfer::site_step(here->site, proto::ChangeSite::SET_REMOTE);
+    CO_TRY_ASSIGN(const auto here, co_await site_ops::standing_of(node));
+    if (!meta::is_first_site(here.site)) co_return refuse_in_role(here.site);
+    proto::Command command = transfer::site_step(here.site, proto::ChangeSite::SET_REMOTE);
     proto::Remote& remote = *command.mutable_change_site()->mutable_remote();
     CO_TRY_ASSIGN(remote, transfer::second_site_remote(node->metadata->here()));
     CO_TRY_ASSIGN(std::string secret,
@@ -275,25 +271,21 @@ Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
         const bool accepts = *request.accept == "key-names";
         remote.set_accepted(accepts ? transfer::bit_of(transfer::Acceptable::kKeyNames) : 0);
     }
-    auto sealed =
-        co_await site_ops::commit_with_secret(node, std::move(command), std::move(secret));
-    CO_TRY(sealed);
-    auto paired = co_await site_ops::try_remote(node, std::move(*sealed), here->site.peer());
+    CO_TRY_ASSIGN(auto sealed, co_await site_ops::commit_with_secret(node, std::move(command),
+                                                                     std::move(secret)));
+    auto paired = co_await site_ops::try_remote(node, std::move(sealed), here.site.peer());
     co_return paired;
 }
 
 Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing /*request*/) {
-    auto here = co_await site_ops::standing_of(node);
-    CO_TRY(here);
-    if (here->site.role() != proto::Site::FIRST && !meta::is_second_site(here->site)) {
-        co_return refuse_in_role(here->site);
+    CO_TRY_ASSIGN(auto here, co_await site_ops::standing_of(node));
+    if (here.site.role() != proto::Site::FIRST && !meta::is_second_site(here.site)) {
+        co_return refuse_in_role(here.site);
     }
     proto::Remote remote = site_ops::remote_of(node);
-    const auto done =
-        co_await commit(node, transfer::site_step(here->site, proto::ChangeSite::UNPAIR));
-    CO_TRY(done);
+    CO_TRY(co_await commit(node, transfer::site_step(here.site, proto::ChangeSite::UNPAIR)));
     UnpairedSite answer;
-    answer.warning = co_await site_ops::farewell_warning(node, std::move(*here), std::move(remote));
+    answer.warning = co_await site_ops::farewell_warning(node, std::move(here), std::move(remote));
     co_return answer;
 }
 
@@ -312,17 +304,16 @@ Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSiteRequest r
 }
 
 Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request) {
-    const auto here = co_await site_ops::standing_of(node);
-    CO_TRY(here);
-    const proto::Site::Role role = here->site.role();
-    if (!meta::is_first_site(here->site) || (role == proto::Site::TAKING_BACK && !request.off)) {
-        co_return refuse_in_role(here->site);
+    CO_TRY_ASSIGN(const auto here, co_await site_ops::standing_of(node));
+    const proto::Site::Role role = here.site.role();
+    if (!meta::is_first_site(here.site) || (role == proto::Site::TAKING_BACK && !request.off)) {
+        co_return refuse_in_role(here.site);
     }
     const bool is_on = role == proto::Site::HANDING_OVER || role == proto::Site::HANDED_OVER;
     if (is_on != request.off) co_return Nothing{};
     CO_TRY(jobs::pass_outlet(node->transfers->context_for_admin().outlet));
     if (!request.off) {
-        CO_TRY(site_ops::judge_hand_over(*here, node->metadata->stamp_now()));
+        CO_TRY(site_ops::judge_hand_over(here, node->metadata->stamp_now()));
         CO_TRY_ASSIGN(const auto withheld, meta::withheld_counts(node->metadata->here()));
         if (withheld.waiting > 0) {
             co_return fail(
@@ -333,14 +324,13 @@ Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request
     }
     const auto step =
         request.off ? proto::ChangeSite::BEGIN_TAKE_BACK : proto::ChangeSite::BEGIN_HAND_OVER;
-    auto done = co_await commit(node, transfer::site_step(here->site, step));
+    auto done = co_await commit(node, transfer::site_step(here.site, step));
     co_return done;
 }
 
 Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest request) {
-    const auto here = co_await site_ops::standing_of(node);
-    CO_TRY(here);
-    const proto::Site& site = here->site;
+    CO_TRY_ASSIGN(const auto here, co_await site_ops::standing_of(node));
+    const proto::Site& site = here.site;
     if (meta::is_second_site(site) || site.role() >= proto::Site::HANDED_OVER) {
         co_return refuse_in_role(site);
     }

@@ -129,8 +129,7 @@ Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan
                                         Caller caller) {
     std::vector<iam::Plan> steps = steps_before_imported_keys(*plan, node->metadata->clocks_now());
     for (const transfer::IamPlan::NewKey& key : plan->keys) {
-        auto cleared = co_await clear_key_id(node, key.pair.access_key_id);
-        CO_TRY(cleared);
+        CO_TRY(co_await clear_key_id(node, key.pair.access_key_id));
         steps.push_back(step_of_imported_key(&node->identities->key_maker(), &key, caller,
                                              node->metadata->clocks_now()));
     }
@@ -150,11 +149,10 @@ Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request) {
         [node, &request, now_ms](const meta::View& view) {
             return plan_iam_import(*node, view, request.file, now_ms);
         };
-    auto planned = co_await read_on_pool<transfer::IamPlan>(node, std::move(read));
-    CO_TRY_ASSIGN(const transfer::IamPlan plan, planned);
+    CO_TRY_ASSIGN(const transfer::IamPlan plan,
+                  co_await read_on_pool<transfer::IamPlan>(node, std::move(read)));
     if (!request.dry_run) {
-        auto done = co_await carry_out_iam_import(node, &plan, request.caller);
-        CO_TRY(done);
+        CO_TRY(co_await carry_out_iam_import(node, &plan, request.caller));
     }
     IamImport answer;
     answer.items.reserve(plan.lines.size());

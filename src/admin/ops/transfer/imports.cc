@@ -291,9 +291,8 @@ Result<std::optional<ImportJob>> import_to_join(const meta::View& view,
 
 Task<Result<std::optional<ImportJob>>> look_for_import_to_join(TransferCall* node,
                                                                proto::Import wanted) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    co_return import_to_join(*viewed, wanted);
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    co_return import_to_join(viewed, wanted);
 }
 
 Error refusal_of_source(const std::string& what, const s3client::Failure& failure) {
@@ -351,8 +350,7 @@ Task<Result<void>> renew_keys_of_import(TransferCall* node, proto::Import job, p
     source.set_token_bytes(given.token_bytes());
     source.set_is_named_on_node(given.is_named_on_node());
     transfer::seal_remote_secret(*context, secret, &source);
-    const auto tried = co_await try_source_of_import(node, source, job);
-    CO_TRY(tried);
+    CO_TRY(co_await try_source_of_import(node, source, job));
     std::function<proto::Command()> make = [&] {
         transfer::seal_remote_secret(*context, secret, &source);
         proto::Command command;
@@ -360,11 +358,11 @@ Task<Result<void>> renew_keys_of_import(TransferCall* node, proto::Import job, p
         *command.mutable_steer_import()->mutable_source() = source;
         return command;
     };
-    const auto answer = co_await meta::propose_sealed(node->changes(), std::move(make));
-    CO_TRY(answer);
-    if (answer->status() == proto::Answer::OK || answer->status() == proto::Answer::IMPORT_CHANGED)
+    CO_TRY_ASSIGN(const auto answer,
+                  co_await meta::propose_sealed(node->changes(), std::move(make)));
+    if (answer.status() == proto::Answer::OK || answer.status() == proto::Answer::IMPORT_CHANGED)
         co_return Result<void>();
-    co_return fail(Code::kConflict, answer->detail());
+    co_return fail(Code::kConflict, answer.detail());
 }
 
 // A heuristic, because an S3 store does not identify itself.
@@ -426,15 +424,14 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
 // The number of the import, and whether it was running.
 Task<Result<std::pair<std::uint64_t, bool>>> steer_import(TransferCall* node,
                                                           proto::SteerImport steer) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const proto::Import row, import_that_exists(*viewed, steer.number()));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const proto::Import row, import_that_exists(viewed, steer.number()));
     if (row.state() != proto::Import::RUNNING) co_return std::pair(row.number(), false);
     proto::Command command;
     steer.set_number(row.number());
     *command.mutable_steer_import() = std::move(steer);
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     const bool is_done = answer.status() == proto::Answer::OK;
     if (!is_done && answer.status() != proto::Answer::IMPORT_CHANGED) {
         co_return fail(Code::kConflict, answer.detail());
@@ -527,22 +524,20 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
     CO_TRY_ASSIGN(proto::Remote source, source_of_import(request));
     CO_TRY_ASSIGN(proto::Import job, plan_of_import(request));
     job.set_url(source.url());
-    auto looked = co_await look_for_import_to_join(node, job);
-    CO_TRY_ASSIGN(const std::optional<ImportJob> running, std::move(looked));
+    CO_TRY_ASSIGN(const std::optional<ImportJob> running,
+                  co_await look_for_import_to_join(node, job));
     if (source.token_bytes() > 0) {
         CO_TRY(needs_level_of_sites(node->metadata->here(), "a session token"));
     }
     const std::string secret = request.secret_access_key + request.session_token;
     if (running) {
         job.set_number(running->number);
-        const auto renewed = co_await renew_keys_of_import(node, job, source, secret);
-        CO_TRY(renewed);
+        CO_TRY(co_await renew_keys_of_import(node, job, source, secret));
         co_return *running;
     }
     const transfer::Context* const context = &node->transfers->context_for_admin();
     transfer::seal_remote_secret(*context, secret, &source);
-    auto tried = co_await try_source_of_import(node, source, job);
-    CO_TRY(tried);
+    CO_TRY(co_await try_source_of_import(node, source, job));
     std::vector<proto::Finding> findings = findings_of_iam(request.iam);
     const bool is_itself = co_await source_looks_like_this_cluster(node, source);
     if (is_itself) {
@@ -560,14 +555,14 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
         transfer::seal_remote_secret(*context, secret, begin.mutable_source());
         return command;
     };
-    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
-    CO_TRY_ASSIGN(const proto::Answer answer, std::move(proposed));
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::propose_sealed(node->changes(), std::move(make)));
     if (answer.status() == proto::Answer::SITE_READ_ONLY) {
         co_return fail(Code::kConflict, answer.detail());
     }
     if (answer.status() != proto::Answer::OK) {
-        auto again = co_await look_for_import_to_join(node, job);
-        CO_TRY_ASSIGN(const std::optional<ImportJob> other, std::move(again));
+        CO_TRY_ASSIGN(const std::optional<ImportJob> other,
+                      co_await look_for_import_to_join(node, job));
         if (other) co_return *other;
         co_return fail(Code::kConflict, answer.detail() + ": try again");
     }
@@ -602,8 +597,7 @@ Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request) 
         }
         return state;
     };
-    auto found = co_await read_on_pool<ImportState>(node, read);
-    CO_TRY_ASSIGN(ImportState state, std::move(found));
+    CO_TRY_ASSIGN(ImportState state, co_await read_on_pool<ImportState>(node, read));
     if (!state.job) co_return state;
     const ImportJob job = *state.job;
     if (job.dry_run || job.is_running()) {
@@ -619,9 +613,8 @@ Task<Result<ImportState>> stop_import(TransferCall* node, ImportRequest request)
     proto::SteerImport steer;
     steer.set_number(request.number);
     steer.set_stops(true);
-    const auto steered = co_await steer_import(node, std::move(steer));
-    CO_TRY(steered);
-    request.number = steered->first;
+    CO_TRY_ASSIGN(const auto steered, co_await steer_import(node, std::move(steer)));
+    request.number = steered.first;
     auto state = co_await get_import(node, request);
     co_return state;
 }
@@ -630,10 +623,9 @@ Task<Result<ImportState>> limit_import(TransferCall* node, ImportLimitRequest re
     proto::SteerImport steer;
     steer.set_number(request.number);
     steer.set_bytes_per_s(request.limit_bytes_per_s);
-    const auto steered = co_await steer_import(node, std::move(steer));
-    CO_TRY(steered);
-    const ImportRequest which{.number = steered->first};
-    if (!steered->second) {
+    CO_TRY_ASSIGN(const auto steered, co_await steer_import(node, std::move(steer)));
+    const ImportRequest which{.number = steered.first};
+    if (!steered.second) {
         co_return fail(Code::kConflict, fmt::format("import {} has ended", which.number));
     }
     auto state = co_await get_import(node, which);
@@ -681,12 +673,11 @@ Task<Result<ImportReportPiece>> get_import_report(TransferCall* node, ImportRepo
 }
 
 Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request) {
-    auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    CO_TRY_ASSIGN(const auto bucket, viewed->bucket(request.bucket));
+    CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
+    CO_TRY_ASSIGN(const auto bucket, viewed.bucket(request.bucket));
     if (!bucket) co_return fail(Code::kNotFound, "there is no bucket " + request.bucket);
     if (!bucket->lifecycle_rests()) co_return Nothing{};
-    CO_TRY_ASSIGN(const auto last, import_asked_for(*viewed, 0));
+    CO_TRY_ASSIGN(const auto last, import_asked_for(viewed, 0));
     if (last && last->state() == proto::Import::RUNNING && !last->is_dry_run() &&
         (last->buckets().empty() || std::ranges::count(last->buckets(), request.bucket) > 0)) {
         co_return fail(Code::kConflict,

@@ -179,9 +179,8 @@ proto::Command remote_command(const transfer::Context& context, const RemoteDraf
 
 Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* request,
                                        bool is_new) {
-    const auto viewed = co_await node->metadata->view();
-    CO_TRY(viewed);
-    co_return remote_as_asked(*viewed, node->transfers->context_for_admin(), *request, is_new);
+    CO_TRY_ASSIGN(const auto viewed, co_await node->metadata->view());
+    co_return remote_as_asked(viewed, node->transfers->context_for_admin(), *request, is_new);
 }
 
 // Empty if all is well. A key pair that may not list buckets is a good one.
@@ -200,16 +199,15 @@ Task<std::string> warning_about_remote(const transfer::Context* context, proto::
 
 Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request, bool is_new) {
     const transfer::Context* const context = &node->transfers->context_for_admin();
-    auto drafted = co_await draft_remote(node, &request, is_new);
-    CO_TRY_ASSIGN(const RemoteDraft draft, drafted);
+    CO_TRY_ASSIGN(const RemoteDraft draft, co_await draft_remote(node, &request, is_new));
     proto::Remote sealed;
     std::function<proto::Command()> make = [context, &draft, &sealed] {
         proto::Command command = remote_command(*context, draft);
         sealed = command.put_remote().remote();
         return command;
     };
-    auto proposed = co_await meta::propose_sealed(node->changes(), std::move(make));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await meta::propose_sealed(node->changes(), std::move(make)));
     if (answer.status() == proto::Answer::SETTING_CHANGED) {
         co_return fail(Code::kConflict,
                        fmt::format("the remote {} has just been changed: try again", request.name));
@@ -297,12 +295,11 @@ Result<proto::Command> plan_remote(const meta::View& view, const transfer::Conte
 Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request) {
     std::function<Result<proto::Remote>(const meta::View&)> find =
         [&request](const meta::View& view) { return find_remote(view, request.name); };
-    const auto found = co_await read_on_pool<proto::Remote>(node, std::move(find));
-    CO_TRY(found);
+    CO_TRY(co_await read_on_pool<proto::Remote>(node, std::move(find)));
     proto::Command command;
     command.mutable_delete_remote()->set_name(request.name);
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     if (answer.status() == proto::Answer::REMOTE_IN_USE) {
         co_return fail(Code::kConflict,
                        fmt::format("the bucket {0} is replicated to it: first run `hamster "

@@ -126,8 +126,8 @@ Task<Result<bool>> store_replication_rules(TransferCall* node, const ReplicatedB
     put.set_kind(proto::BucketSetting::kReplication);
     *put.mutable_instead_of() = found->stored;
     if (!found->rules.rules().empty()) *put.mutable_setting()->mutable_replication() = found->rules;
-    auto proposed = co_await node->changes()->propose(std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, proposed);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await node->changes()->propose(std::move(command)));
     if (answer.status() == proto::Answer::SETTING_CHANGED) co_return false;
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());
     co_return true;
@@ -297,12 +297,10 @@ Task<Result<void>> give_up_failed(TransferCall* node, proto::Link link,
                                   std::optional<std::string> key) {
     constexpr int kAttempts = 3;
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
-        auto planned = co_await plan_giving_up(node, link, key);
-        CO_TRY(planned);
-        const int items = planned->settle_copies().items_size();
+        CO_TRY_ASSIGN(auto planned, co_await plan_giving_up(node, link, key));
+        const int items = planned.settle_copies().items_size();
         if (items == 0) break;
-        const auto committed = co_await commit(node, std::move(*planned));
-        CO_TRY(committed);
+        CO_TRY(co_await commit(node, std::move(planned)));
         const auto view = co_await node->metadata->view();
         CO_TRY(view);
         CO_TRY_ASSIGN(const auto after, meta::link_numbered(*view, link.number()));
@@ -362,19 +360,17 @@ Task<Result<std::string>> permit_replicas(UsersCall* node, const ReplicasRequest
 // `user_id` is empty if it is our user, or nobody.
 Task<Result<void>> set_replicas(UsersCall* node, const ReplicasRequest* request,
                                 std::string bucket_id, std::string user_id) {
-    auto permitted = co_await permit_replicas(node, request);
-    CO_TRY(permitted);
+    CO_TRY_ASSIGN(auto permitted, co_await permit_replicas(node, request));
     proto::Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
     put.set_bucket_id(bucket_id);
     put.set_kind(proto::BucketSetting::kReplicas);
     if (!request->off) {
         proto::Replicas& replicas = *put.mutable_setting()->mutable_replicas();
-        replicas.set_user_id(user_id.empty() ? *permitted : user_id);
+        replicas.set_user_id(user_id.empty() ? permitted : user_id);
         replicas.set_follows_unlocks(request->unlocks);
     }
-    const auto committed = co_await commit(node, std::move(command));
-    CO_TRY(committed);
+    CO_TRY(co_await commit(node, std::move(command)));
     co_return Result<void>();
 }
 
@@ -398,20 +394,15 @@ Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
                                                    ReplicationRuleRequest request) {
     if (request.link.remote_bucket.empty()) request.link.remote_bucket = request.link.bucket;
     CO_TRY(check_replication_rule(request));
-    const auto before = co_await load_replicated(node, request.link);
-    CO_TRY(before);
-    CO_TRY(check_replicated_versioning(*before));
+    CO_TRY_ASSIGN(const auto before, co_await load_replicated(node, request.link));
+    CO_TRY(check_replicated_versioning(before));
     MetDestination met;
-    const auto greeted =
-        co_await open_for_admin(node, &*before, request.link.remote_bucket, 0, &met);
-    CO_TRY(greeted);
+    CO_TRY(co_await open_for_admin(node, &before, request.link.remote_bucket, 0, &met));
     for (int attempt = 0; attempt < kRuleChangeAttempts; ++attempt) {
-        auto loaded = co_await load_replicated(node, request.link);
-        CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
+        CO_TRY_ASSIGN(ReplicatedBucket found, co_await load_replicated(node, request.link));
         const proto::Replication::Rule rule = put_replication_rule(request, &found.rules);
-        const auto stored = co_await store_replication_rules(node, &found);
-        CO_TRY(stored);
-        if (!*stored) continue;
+        CO_TRY_ASSIGN(const auto stored, co_await store_replication_rules(node, &found));
+        if (!stored) continue;
         co_return AddedReplicationRule{
             .id = rule.id(), .arn = rule.arn(), .is_hamster = met.destination->is_hamster()};
     }
@@ -421,8 +412,7 @@ Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
 Task<Result<RemovedReplication>> remove_replication(TransferCall* node, LinkChoice request) {
     CO_TRY(check_remote_name(request.remote));
     for (int attempt = 0; attempt < kRuleChangeAttempts; ++attempt) {
-        auto loaded = co_await load_chosen_links(node, request);
-        CO_TRY_ASSIGN(ReplicatedBucket found, loaded);
+        CO_TRY_ASSIGN(ReplicatedBucket found, co_await load_chosen_links(node, request));
         RemovedReplication removed;
         for (const proto::Link& link : found.links) removed.owed += link.owed();
         auto& rules = *found.rules.mutable_rules();
@@ -431,9 +421,8 @@ Task<Result<RemovedReplication>> remove_replication(TransferCall* node, LinkChoi
             removed.rules += goes ? 1 : 0;
             rule = goes ? rules.erase(rule) : rule + 1;
         }
-        const auto stored = co_await store_replication_rules(node, &found);
-        CO_TRY(stored);
-        if (*stored) co_return removed;
+        CO_TRY_ASSIGN(const auto stored, co_await store_replication_rules(node, &found));
+        if (stored) co_return removed;
     }
     co_return std::unexpected(rules_keep_changing());
 }
@@ -455,8 +444,7 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
         // If the second site does not answer, the greeting says so.
         (void)co_await transfer::wait_for_doubts(&node->transfers->context_for_admin());
     }
-    auto loaded = co_await load_chosen_links(node, request.link);
-    CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    CO_TRY_ASSIGN(const ReplicatedBucket found, co_await load_chosen_links(node, request.link));
     if (found.links.size() > 1) {
         co_return fail(Code::kInvalid,
                        R"(the bucket has several links: say "remote" and "remote_bucket")");
@@ -481,14 +469,12 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
 }
 
 Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request) {
-    auto loaded = co_await load_chosen_links(node, request.link);
-    CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    CO_TRY_ASSIGN(const ReplicatedBucket found, co_await load_chosen_links(node, request.link));
     if (request.uncover) {
         proto::Command command;
         command.mutable_renew_current()->set_bucket_id(found.bucket.bucket_id());
         command.mutable_renew_current()->set_key(*request.uncover);
-        const auto committed = co_await commit(node, std::move(command));
-        CO_TRY(committed);
+        CO_TRY(co_await commit(node, std::move(command)));
         co_return Nothing{};
     }
     CO_TRY_ASSIGN(const proto::Level level, node->metadata->here().level());
@@ -498,9 +484,8 @@ Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request) 
         command.mutable_sweep_link()->set_begins(proto::Link::ALL);
         command.mutable_sweep_link()->set_mends(level.level() >= meta::kHasSitesFrom);
         // Not through changes(): a sweep leaves no record, so the request must get one of its own.
-        const auto proposed = co_await node->metadata->propose(std::move(command));
-        CO_TRY(proposed);
-        if (proposed->status() != proto::Answer::OK) {
+        CO_TRY_ASSIGN(const auto proposed, co_await node->metadata->propose(std::move(command)));
+        if (proposed.status() != proto::Answer::OK) {
             co_return fail(Code::kConflict, "the link has just been removed");
         }
     }
@@ -508,16 +493,13 @@ Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request) 
 }
 
 Task<Result<SkippedVersions>> skip_replication(TransferCall* node, FailedVersionsChoice request) {
-    auto loaded = co_await load_chosen_links(node, request.link);
-    CO_TRY_ASSIGN(const ReplicatedBucket before, loaded);
+    CO_TRY_ASSIGN(const ReplicatedBucket before, co_await load_chosen_links(node, request.link));
     std::uint64_t given_up = 0;
     for (const proto::Link& link : before.links) {
         given_up += link.given_up();
-        const auto done = co_await give_up_failed(node, link, request.key);
-        CO_TRY(done);
+        CO_TRY(co_await give_up_failed(node, link, request.key));
     }
-    auto reloaded = co_await load_chosen_links(node, request.link);
-    CO_TRY_ASSIGN(const ReplicatedBucket after, reloaded);
+    CO_TRY_ASSIGN(const ReplicatedBucket after, co_await load_chosen_links(node, request.link));
     SkippedVersions answer;
     for (const proto::Link& link : after.links) {
         answer.skipped += link.given_up();
@@ -532,8 +514,7 @@ Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest 
         co_return fail(Code::kInvalid, "-off goes with neither -user nor -unlocks");
     }
     const LinkChoice choice{.bucket = request.bucket};
-    auto loaded = co_await load_replicated(node, choice);
-    CO_TRY_ASSIGN(const ReplicatedBucket found, loaded);
+    CO_TRY_ASSIGN(const ReplicatedBucket found, co_await load_replicated(node, choice));
     CO_TRY(check_site_takes_replicas(node->metadata->here(), found.bucket));
     AcceptedReplicas accepted;
     std::string user_id;
@@ -541,16 +522,14 @@ Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest 
         CO_TRY(check_replicated_versioning(found));
         std::function<iam::Outcome<std::string>(const meta::View&)> find =
             [&request](const meta::View& view) { return sender_of_replicas(view, request.user); };
-        auto sender = co_await plan_to_read<std::string>(node, std::move(find));
-        CO_TRY_ASSIGN(user_id, sender);
+        CO_TRY_ASSIGN(user_id, co_await plan_to_read<std::string>(node, std::move(find)));
         accepted.user = request.user.value_or(std::string(kReplicasUser));
     }
     if (!request.off && user_id.empty()) {
         const UserRequest user{.name = accepted.user, .caller = request.caller};
-        auto made = co_await create_user(node, user);
-        CO_TRY(made);
-        accepted.access_key_id = made->access_key_id;
-        accepted.secret_access_key = made->secret_access_key;
+        CO_TRY_ASSIGN(auto made, co_await create_user(node, user));
+        accepted.access_key_id = made.access_key_id;
+        accepted.secret_access_key = made.secret_access_key;
     }
     const auto set = co_await set_replicas(node, &request, found.bucket.bucket_id(), user_id);
     if (!set && accepted.access_key_id) {

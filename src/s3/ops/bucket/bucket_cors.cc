@@ -121,18 +121,17 @@ std::string render_cors(const proto::Cors& cors) {
 
 runtime::Task<S3Result<Reply>> get_bucket_cors(Context* context, const VerifiedRequest* request,
                                                RequestBody*) {
-    auto found =
-        co_await read_setting(context, request, kCorsKind, ErrorCode::kNoSuchCorsConfiguration);
-    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(
+        const proto::BucketSetting setting,
+        co_await read_setting(context, request, kCorsKind, ErrorCode::kNoSuchCorsConfiguration));
     co_return xml_reply(render_cors(setting.cors()));
 }
 
 runtime::Task<S3Result<Reply>> put_bucket_cors(Context* context, const VerifiedRequest* request,
                                                RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
     std::optional<proto::BucketSetting> setting(std::in_place);
-    CO_TRY_ASSIGN(*setting->mutable_cors(), parse_cors(*text));
+    CO_TRY_ASSIGN(*setting->mutable_cors(), parse_cors(text));
     auto written = co_await write_setting(context, request, kCorsKind, std::move(setting), 200);
     co_return written;
 }

@@ -72,8 +72,7 @@ S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml) {
 // Else it answers "not found", as MinIO does: audits take any other answer for a yes.
 runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     const auto setting = access.view.setting(access.id, kEncryptionSetting);
     if (!setting) co_return std::unexpected(from_error(setting.error()));
     if (!*setting) {
@@ -107,10 +106,9 @@ runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_encryption(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
     std::optional<proto::BucketSetting> setting(std::in_place);
-    CO_TRY_ASSIGN(*setting->mutable_encryption(), parse_bucket_encryption(*text));
+    CO_TRY_ASSIGN(*setting->mutable_encryption(), parse_bucket_encryption(text));
     auto written =
         co_await write_setting(context, request, kEncryptionSetting, std::move(setting), 200);
     co_return written;

@@ -32,9 +32,9 @@ S3Result<std::string> smallest_transition(const RequestHead& head) {
 
 runtime::Task<S3Result<Reply>> get_bucket_lifecycle(Context* context,
                                                     const VerifiedRequest* request, RequestBody*) {
-    auto found = co_await read_setting(context, request, kLifecycleSetting,
-                                       ErrorCode::kNoSuchLifecycleConfiguration);
-    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(const proto::BucketSetting setting,
+                  co_await read_setting(context, request, kLifecycleSetting,
+                                        ErrorCode::kNoSuchLifecycleConfiguration));
     Reply reply = xml_reply(render_lifecycle(setting.lifecycle()));
     // Only S3 sets it, and rules also come from `apply` and from imports.
     const std::string& smallest = setting.lifecycle().smallest_transition();
@@ -45,12 +45,12 @@ runtime::Task<S3Result<Reply>> get_bucket_lifecycle(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_lifecycle(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body,
-                                           most_bytes_of_setting(proto::BucketSetting::kLifecycle));
-    CO_TRY(text);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(
+                                 context, request, body,
+                                 most_bytes_of_setting(proto::BucketSetting::kLifecycle)));
     std::optional<proto::BucketSetting> setting(std::in_place);
     proto::Lifecycle& lifecycle = *setting->mutable_lifecycle();
-    CO_TRY_ASSIGN(lifecycle, parse_lifecycle(*text));
+    CO_TRY_ASSIGN(lifecycle, parse_lifecycle(text));
     for (proto::Lifecycle::Rule& rule : *lifecycle.mutable_rules()) {
         if (rule.id().empty()) rule.set_id(context->world->random.id<base::RequestId>().hex());
     }

@@ -50,13 +50,12 @@ S3Result<> complete_rules(const meta::View& view, runtime::Random& random,
 runtime::Task<S3Result<std::optional<proto::Notifications>>> plan_rules(
     Context* context, const VerifiedRequest* request, std::string body) {
     CO_TRY_ASSIGN(proto::Notifications rules, events::parse_rules(body));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
-    const auto head = meta::feed_head(opened->view);
+    CO_TRY_ASSIGN(auto opened, co_await open_bucket(context, request));
+    const auto head = meta::feed_head(opened.view);
     if (!head) co_return std::unexpected(from_error(head.error()));
     if (!*head && rules.rules().empty()) co_return std::nullopt;
     if (!*head) co_return events::refuse_before_upgrade();
-    CO_TRY(complete_rules(opened->view, context->world->random, &rules));
+    CO_TRY(complete_rules(opened.view, context->world->random, &rules));
     const auto skips = request->header("x-amz-skip-destination-validation");
     rules.set_skips_test(base::lower_case(skips.value_or("")) == "true");
     co_return rules;
@@ -67,9 +66,8 @@ runtime::Task<S3Result<std::optional<proto::Notifications>>> plan_rules(
 runtime::Task<S3Result<Reply>> get_bucket_notification(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
-    const auto found = opened->view.setting(opened->id, kNotificationsKind);
+    CO_TRY_ASSIGN(auto opened, co_await open_bucket(context, request));
+    const auto found = opened.view.setting(opened.id, kNotificationsKind);
     if (!found) co_return std::unexpected(from_error(found.error()));
     const proto::BucketSetting setting = found->value_or(proto::BucketSetting());
     co_return xml_reply(events::render_rules(setting.notifications()));
@@ -78,10 +76,9 @@ runtime::Task<S3Result<Reply>> get_bucket_notification(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_notification(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
-    auto planned = co_await plan_rules(context, request, std::move(*text));
-    CO_TRY_ASSIGN(std::optional<proto::Notifications> rules, planned);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(std::optional<proto::Notifications> rules,
+                  co_await plan_rules(context, request, std::move(text)));
     if (!rules) co_return Reply();
     std::optional<proto::BucketSetting> setting;
     if (!rules->rules().empty()) *setting.emplace().mutable_notifications() = std::move(*rules);

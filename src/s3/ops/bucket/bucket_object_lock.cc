@@ -77,8 +77,7 @@ S3Result<proto::ObjectLock> parse_object_lock(std::string_view xml) {
 runtime::Task<S3Result<Reply>> get_bucket_object_lock(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     if (!access.bucket.has_lock()) {
         co_return std::unexpected(S3Error{ErrorCode::kObjectLockConfigurationNotFound,
                                           {},
@@ -105,16 +104,13 @@ runtime::Task<S3Result<Reply>> get_bucket_object_lock(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_object_lock(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(proto::ObjectLock lock, parse_object_lock(*text));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(proto::ObjectLock lock, parse_object_lock(text));
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     proto::Command command;
     command.mutable_set_object_lock()->set_bucket_id(std::string(access.id.view()));
     *command.mutable_set_object_lock()->mutable_lock() = std::move(lock);
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     co_return Reply{};
 }

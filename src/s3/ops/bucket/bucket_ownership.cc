@@ -64,8 +64,7 @@ std::string_view name_of_ownership(proto::Ownership::Rule rule) {
 
 runtime::Task<S3Result<Reply>> get_bucket_ownership(Context* context,
                                                     const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     const auto setting = access.view.setting(access.id, kOwnershipSetting);
     if (!setting) co_return std::unexpected(from_error(setting.error()));
     const proto::Ownership ownership = *setting ? (*setting)->ownership() : proto::Ownership{};
@@ -86,12 +85,10 @@ runtime::Task<S3Result<Reply>> get_bucket_ownership(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_ownership(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(const proto::Ownership::Rule rule, parse_controls(*text));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(const proto::Ownership::Rule rule, parse_controls(text));
     if (rule == proto::Ownership::ENFORCED) {
-        auto opened = co_await open_bucket(context, request);
-        CO_TRY_ASSIGN(const BucketAccess access, opened);
+        CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
         CO_TRY(check_acl_left(access));
     }
     std::optional<proto::BucketSetting> setting(std::in_place);

@@ -87,9 +87,9 @@ S3Result<access::Policy> check_bucket_policy(const meta::View& view, std::string
 
 runtime::Task<S3Result<Reply>> get_bucket_policy(Context* context, const VerifiedRequest* request,
                                                  RequestBody*) {
-    auto found =
-        co_await read_setting(context, request, kPolicySetting, ErrorCode::kNoSuchBucketPolicy);
-    CO_TRY_ASSIGN(proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(
+        proto::BucketSetting setting,
+        co_await read_setting(context, request, kPolicySetting, ErrorCode::kNoSuchBucketPolicy));
     Reply reply;
     reply.header("Content-Type", "application/json");
     const auto cluster = context->metadata->here().settings();
@@ -113,8 +113,7 @@ runtime::Task<S3Result<Reply>> put_bucket_policy(Context* context, const Verifie
         auto erased = co_await write_setting(context, request, kPolicySetting, std::nullopt, 204);
         co_return erased;
     }
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const access::Policy policy,
                   check_bucket_policy(access.view, *text, request->bucket()));
     if (const auto meant = access::check_mistakes(policy); !meant)
@@ -138,9 +137,9 @@ runtime::Task<S3Result<Reply>> delete_bucket_policy(Context* context,
 runtime::Task<S3Result<Reply>> get_bucket_policy_status(Context* context,
                                                         const VerifiedRequest* request,
                                                         RequestBody*) {
-    auto found =
-        co_await read_setting(context, request, kPolicySetting, ErrorCode::kNoSuchBucketPolicy);
-    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(
+        const proto::BucketSetting setting,
+        co_await read_setting(context, request, kPolicySetting, ErrorCode::kNoSuchBucketPolicy));
     const auto policy =
         access::parse_policy(setting.policy().document(), access::PolicyKind::kBucket);
     if (!policy) co_return malformed(policy.error());

@@ -65,9 +65,9 @@ S3Result<> authorize_destinations(const BucketAccess& access, const proto::Repli
 runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody*) {
-    auto found = co_await read_setting(context, request, kReplicationKind,
-                                       ErrorCode::kReplicationConfigurationNotFound);
-    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(const proto::BucketSetting setting,
+                  co_await read_setting(context, request, kReplicationKind,
+                                        ErrorCode::kReplicationConfigurationNotFound));
     const proto::Replication rules = meta::without_site_rule(setting.replication());
     if (rules.rules().empty()) {
         S3Error error{ErrorCode::kReplicationConfigurationNotFound, {}, {}, {}};
@@ -80,15 +80,14 @@ runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody* body) {
-    auto text = co_await read_setting_body(
-        context, request, body, most_bytes_of_setting(proto::BucketSetting::kReplication));
-    CO_TRY(text);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(
+                                 context, request, body,
+                                 most_bytes_of_setting(proto::BucketSetting::kReplication)));
     std::optional<proto::BucketSetting> setting(std::in_place);
-    CO_TRY_ASSIGN(*setting->mutable_replication(), parse_replication(*text));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
-    CO_TRY(complete_replication(*opened, context->world->random, setting->mutable_replication()));
-    CO_TRY(authorize_destinations(*opened, setting->replication()));
+    CO_TRY_ASSIGN(*setting->mutable_replication(), parse_replication(text));
+    CO_TRY_ASSIGN(auto opened, co_await open_bucket(context, request));
+    CO_TRY(complete_replication(opened, context->world->random, setting->mutable_replication()));
+    CO_TRY(authorize_destinations(opened, setting->replication()));
     auto written =
         co_await write_setting(context, request, kReplicationKind, std::move(setting), 200);
     co_return written;
@@ -97,10 +96,9 @@ runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,
 runtime::Task<S3Result<Reply>> delete_bucket_replication(Context* context,
                                                          const VerifiedRequest* request,
                                                          RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
+    CO_TRY_ASSIGN(auto opened, co_await open_bucket(context, request));
     // No command then: nodes of older releases do not know this setting.
-    if (!opened->bucket.has_replication()) {
+    if (!opened.bucket.has_replication()) {
         Reply reply;
         reply.status = 204;
         co_return reply;

@@ -11,8 +11,7 @@ runtime::Task<S3Result<proto::BucketSetting>> read_setting(Context* context,
                                                            const VerifiedRequest* request,
                                                            proto::BucketSetting::SettingCase kind,
                                                            ErrorCode missing) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     auto found = access.view.setting(access.id, kind);
     if (!found) co_return std::unexpected(from_error(found.error()));
     if (*found) co_return std::move(**found);
@@ -22,8 +21,7 @@ runtime::Task<S3Result<proto::BucketSetting>> read_setting(Context* context,
 runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body, std::size_t limit) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
+    CO_TRY(co_await open_bucket(context, request));
     auto text = co_await read_all(body, limit);
     CO_TRY(text);
     if (text->empty()) co_return refuse(ErrorCode::kMissingRequestBody);
@@ -34,15 +32,13 @@ runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedReq
                                              proto::BucketSetting::SettingCase kind,
                                              std::optional<proto::BucketSetting> setting,
                                              int status, const SentFacts* sent) {
-    auto opened = co_await open_bucket(context, request, sent);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request, sent));
     proto::Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
     put.set_bucket_id(std::string(access.id.view()));
     put.set_kind(static_cast<std::uint32_t>(kind));
     if (setting) *put.mutable_setting() = std::move(*setting);
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;
     reply.status = status;

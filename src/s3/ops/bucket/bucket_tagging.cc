@@ -14,16 +14,15 @@ constexpr auto kTagsKind = proto::BucketSetting::kTags;
 
 runtime::Task<S3Result<Reply>> get_bucket_tagging(Context* context, const VerifiedRequest* request,
                                                   RequestBody*) {
-    auto found = co_await read_setting(context, request, kTagsKind, ErrorCode::kNoSuchTagSet);
-    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(const proto::BucketSetting setting,
+                  co_await read_setting(context, request, kTagsKind, ErrorCode::kNoSuchTagSet));
     co_return xml_reply(render_tags(setting.tags().tags()));
 }
 
 runtime::Task<S3Result<Reply>> put_bucket_tagging(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(Tags tags, parse_tag_xml(*text, kMaxBucketTags));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(Tags tags, parse_tag_xml(text, kMaxBucketTags));
     std::optional<proto::BucketSetting> setting;
     if (!tags.empty()) *setting.emplace().mutable_tags()->mutable_tags() = std::move(tags);
     auto written = co_await write_setting(context, request, kTagsKind, std::move(setting), 204);

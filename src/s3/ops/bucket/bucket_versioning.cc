@@ -23,8 +23,7 @@ constexpr std::array kVersioningXml = {
 
 runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     const proto::Versioning versioning = access.bucket.versioning();
     XmlWriter xml;
     xml.open_root("VersioningConfiguration");
@@ -64,16 +63,13 @@ S3Result<proto::Versioning> parse_versioning(std::string_view xml) {
 runtime::Task<S3Result<Reply>> put_bucket_versioning(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(const proto::Versioning versioning, parse_versioning(*text));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(const proto::Versioning versioning, parse_versioning(text));
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     proto::Command command;
     command.mutable_set_versioning()->set_bucket_id(std::string(access.id.view()));
     command.mutable_set_versioning()->set_versioning(versioning);
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     co_return Reply{};
 }

@@ -211,19 +211,19 @@ S3Result<> check_website(const proto::Website& website) {
 
 runtime::Task<S3Result<Reply>> get_bucket_website(Context* context, const VerifiedRequest* request,
                                                   RequestBody*) {
-    auto found = co_await read_setting(context, request, website_xml::kKind,
-                                       ErrorCode::kNoSuchWebsiteConfiguration);
-    CO_TRY_ASSIGN(const proto::BucketSetting setting, found);
+    CO_TRY_ASSIGN(const proto::BucketSetting setting,
+                  co_await read_setting(context, request, website_xml::kKind,
+                                        ErrorCode::kNoSuchWebsiteConfiguration));
     co_return xml_reply(render_website(setting.website()));
 }
 
 runtime::Task<S3Result<Reply>> put_bucket_website(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body,
-                                           most_bytes_of_setting(proto::BucketSetting::kWebsite));
-    CO_TRY(text);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(
+                                 context, request, body,
+                                 most_bytes_of_setting(proto::BucketSetting::kWebsite)));
     std::optional<proto::BucketSetting> setting(std::in_place);
-    CO_TRY_ASSIGN(*setting->mutable_website(), parse_website(*text));
+    CO_TRY_ASSIGN(*setting->mutable_website(), parse_website(text));
     auto written =
         co_await write_setting(context, request, website_xml::kKind, std::move(setting), 200);
     co_return written;
@@ -231,9 +231,8 @@ runtime::Task<S3Result<Reply>> put_bucket_website(Context* context, const Verifi
 
 runtime::Task<S3Result<Reply>> delete_bucket_website(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
-    const auto level = opened->view.level();
+    CO_TRY_ASSIGN(auto opened, co_await open_bucket(context, request));
+    const auto level = opened.view.level();
     if (!level) co_return std::unexpected(from_error(level.error()));
     // There is none yet, and older nodes would record the command in other words.
     if (level->level() < meta::kWebsitesFrom) {

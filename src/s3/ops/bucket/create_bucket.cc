@@ -199,9 +199,8 @@ runtime::Task<S3Result<Reply>> create_bucket(Context* context, const VerifiedReq
     const auto view = co_await group->view();
     if (!view) co_return std::unexpected(from_error(view.error()));
     const std::string& region = context->settings->region;
-    auto text = co_await read_all(body, kMaxCreateBucketBodyBytes);
-    CO_TRY(text);
-    auto parsed = parse_configuration(*text);
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxCreateBucketBodyBytes));
+    auto parsed = parse_configuration(text);
     const SentFacts sent = facts_of(parsed.value_or(Wanted()), region);
     CO_TRY(authorize_service(context, *view, *request, &sent));
     CO_TRY(check_new_name(*view, request->bucket()));
@@ -218,8 +217,7 @@ runtime::Task<S3Result<Reply>> create_bucket(Context* context, const VerifiedReq
     proto::Command command = plan_create(request->bucket(), request->identity().owner(), region, id,
                                          std::move(wanted.tags), sharing);
     command.mutable_create_bucket()->set_object_lock(has_lock);
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     // S3's oldest region answers a repeated create as a success; every other one refuses it. With
     // tags or a lock it would not be true.
     const bool repeated = outcome.answer.status() == proto::Answer::BUCKET_ALREADY_OWNED_BY_YOU &&

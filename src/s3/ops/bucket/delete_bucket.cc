@@ -8,12 +8,10 @@ namespace hamster::s3::ops {
 
 runtime::Task<S3Result<Reply>> delete_bucket(Context* context, const VerifiedRequest* request,
                                              RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     proto::Command command;
     command.mutable_delete_bucket()->set_bucket_id(access.bucket.bucket_id());
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     if (!outcome.ok()) {
         S3Error error = error_of(outcome.answer);
         const bool has_versions = access.bucket.versioning() != proto::VERSIONING_NEVER;

@@ -10,8 +10,7 @@ namespace hamster::s3::ops {
 
 runtime::Task<S3Result<Reply>> get_bucket_acl(Context* context, const VerifiedRequest* request,
                                               RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     const auto setting = access.view.setting(access.id, proto::BucketSetting::kAcl);
     if (!setting) co_return std::unexpected(from_error(setting.error()));
     const proto::Acl* const acl =

@@ -9,8 +9,7 @@ namespace hamster::s3::ops {
 
 runtime::Task<S3Result<Reply>> get_bucket_location(Context* context, const VerifiedRequest* request,
                                                    RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
+    CO_TRY(co_await open_bucket(context, request));
     // Not the region that the bucket was made in: clients sign with this answer.
     const std::string& region = context->settings->region;
     XmlWriter xml;

@@ -7,8 +7,7 @@ namespace hamster::s3::ops {
 
 runtime::Task<S3Result<Reply>> head_bucket(Context* context, const VerifiedRequest* request,
                                            RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
+    CO_TRY(co_await open_bucket(context, request));
     Reply reply;
     reply.is_head = true;
     reply.header("x-amz-bucket-arn", bucket_arn(request->bucket()));

@@ -68,8 +68,7 @@ S3Result<proto::PublicAccess> parse_public_access(std::string_view body) {
 runtime::Task<S3Result<Reply>> get_public_access_block(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody*) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const proto::PublicAccess blocked, own_blocks(access));
     if (blocked.is_deleted()) {
         co_return std::unexpected(S3Error{
@@ -85,10 +84,9 @@ runtime::Task<S3Result<Reply>> get_public_access_block(Context* context,
 runtime::Task<S3Result<Reply>> put_public_access_block(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body) {
-    auto text = co_await read_setting_body(context, request, body);
-    CO_TRY(text);
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
     std::optional<proto::BucketSetting> setting(std::in_place);
-    CO_TRY_ASSIGN(*setting->mutable_public_access(), parse_public_access(*text));
+    CO_TRY_ASSIGN(*setting->mutable_public_access(), parse_public_access(text));
     auto written =
         co_await write_setting(context, request, kPublicAccessSetting, std::move(setting), 200);
     co_return written;

@@ -9,8 +9,7 @@ namespace hamster::s3::ops {
 
 runtime::Task<S3Result<Reply>> answer_default(Context* context, const VerifiedRequest* request,
                                               std::string_view root, std::string_view content) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
+    CO_TRY(co_await open_bucket(context, request));
     XmlWriter xml;
     xml.open_root(root);
     xml.raw(content);
@@ -20,8 +19,7 @@ runtime::Task<S3Result<Reply>> answer_default(Context* context, const VerifiedRe
 
 runtime::Task<S3Result<Reply>> answer_missing(Context* context, const VerifiedRequest* request,
                                               ErrorCode missing) {
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY(opened);
+    CO_TRY(co_await open_bucket(context, request));
     co_return std::unexpected(S3Error{missing, {}, {{"BucketName", request->bucket()}}, {}});
 }
 

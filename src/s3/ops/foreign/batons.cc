@@ -51,9 +51,8 @@ std::string name_of_baton_gap(std::string_view user) {
 }
 
 runtime::Task<Result<void>> commit_baton(meta::Group* metadata, proto::Command command) {
-    const auto put = co_await metadata->propose(std::move(command));
-    CO_TRY(put);
-    if (put->status() != proto::Answer::OK) co_return fail(Code::kUnavailable, put->detail());
+    CO_TRY_ASSIGN(const auto put, co_await metadata->propose(std::move(command)));
+    if (put.status() != proto::Answer::OK) co_return fail(Code::kUnavailable, put.detail());
     co_return Result<void>{};
 }
 
@@ -74,14 +73,12 @@ runtime::Task<Result<proto::BatonAnswer>> take_baton(meta::Group* metadata, std:
         proto::Baton gap;
         gap.set_value(offered.value());
         proto::Command command = meta::put_baton(name_of_baton_gap(user), gap, last);
-        const auto noted = co_await commit_baton(metadata, std::move(command));
-        CO_TRY(noted);
+        CO_TRY(co_await commit_baton(metadata, std::move(command)));
     }
     if (const auto next = baton_after(known, offer, metadata->stamp_now())) {
         proto::Command command = meta::put_baton(name, *next, known);
         known = *next;
-        const auto put = co_await commit_baton(metadata, std::move(command));
-        CO_TRY(put);
+        CO_TRY(co_await commit_baton(metadata, std::move(command)));
     }
     proto::BatonAnswer answer;
     answer.set_is_taken(known.value() != 0 && known.value() == offered.value());

@@ -160,9 +160,9 @@ Task<S3Result<Stored>> store_sealed(Context* context, ForeignBody body,
         co_return refuse(ErrorCode::kInvalidRequest, "Its seal is malformed.");
     }
     ForeignBody raw{body.source, crypto::sealed_length(body.size), body.sealed_md5};
-    auto read = co_await store_verified(context, std::move(raw), std::nullopt,
-                                        proto::Compression::OFF, std::move(md5s));
-    CO_TRY_ASSIGN(Stored && stored, read);
+    CO_TRY_ASSIGN(Stored && stored,
+                  co_await store_verified(context, std::move(raw), std::nullopt,
+                                          proto::Compression::OFF, std::move(md5s)));
     if (!stored.body.blob) co_return refuse(ErrorCode::kInternalError);
     proto::Seal& seal = *stored.body.blob->mutable_geometry()->mutable_seal();
     seal.set_is_clients(true);
@@ -317,8 +317,8 @@ Task<S3Result<proto::Answer>> commit_as(Context* context, const proto::Caller* c
                                         proto::Command command, Stored* stored = nullptr) {
     *command.mutable_caller() = *caller;
     objects::StoredBody* const body = stored != nullptr ? &stored->body : nullptr;
-    auto committed = co_await commit_body(context, context->metadata, std::move(command), body);
-    CO_TRY_ASSIGN(Committed && outcome, committed);
+    CO_TRY_ASSIGN(Committed && outcome,
+                  co_await commit_body(context, context->metadata, std::move(command), body));
     if (!outcome.ok() && body != nullptr && body->blob) {
         co_await context->objects->discard(std::move(*body));
     }
@@ -329,8 +329,8 @@ Task<S3Result<proto::Answer>> commit_as(Context* context, const proto::Caller* c
 Task<S3Result<Taken>> complete_parts(Intake* intake, const BucketAccess* access,
                                      const proto::Caller* caller, const ForeignVersion* version,
                                      const proto::Upload* upload, proto::Command command) {
-    auto committed = co_await commit_as(access->context, caller, std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer& answer, committed);
+    CO_TRY_ASSIGN(const proto::Answer& answer,
+                  co_await commit_as(access->context, caller, std::move(command)));
     if (is_about_namesake(answer) || answer.status() == Status::NO_SUCH_UPLOAD) {
         auto followed = co_await intake->follow(*version);
         co_return after_namesake(std::move(followed));
@@ -362,8 +362,8 @@ Intake::Intake(Context* context, std::string bucket, const base::BucketId& id, p
 runtime::Task<S3Result<Taken>> Intake::follow(ForeignVersion version) {
     using enum Taken::Result;
     CO_TRY(judge_foreign(&version, true));
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await foreign_intake::bucket_of(context_, bucket_, id_, true));
     CO_TRY_ASSIGN(const auto here, foreign_intake::namesake_of(access, version));
     if (!here) co_return Taken{kMissing};
     const proto::Foreign& foreign = version.foreign;
@@ -391,8 +391,8 @@ runtime::Task<S3Result<Taken>> Intake::follow(ForeignVersion version) {
     *change.mutable_tags() = wanted.headers().tags();
     if (wanted.has_retention()) *change.mutable_retention() = wanted.retention();
     change.set_legal_hold(wanted.legal_hold());
-    auto committed = co_await foreign_intake::commit_as(context_, &caller_, std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer& answer, committed);
+    CO_TRY_ASSIGN(const proto::Answer& answer,
+                  co_await foreign_intake::commit_as(context_, &caller_, std::move(command)));
     if (answer.status() == proto::Answer::NO_SUCH_VERSION) co_return Taken{kMissing};
     if (answer.status() == proto::Answer::VERSION_DIFFERS) co_return Taken{kDiffers};
     if (answer.status() != proto::Answer::OK) co_return std::unexpected(error_of(answer));
@@ -405,8 +405,8 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
     if (body.size != wanted.size()) {
         co_return refuse(ErrorCode::kInvalidRequest, "Its body does not have its size.");
     }
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, false);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await foreign_intake::bucket_of(context_, bucket_, id_, false));
     CO_TRY_ASSIGN(const auto here, foreign_intake::namesake_of(access, version));
     if (here) {
         auto followed = co_await follow(version);
@@ -416,14 +416,13 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
     Stored stored;
     if (!wanted.delete_marker()) {
         CO_TRY(check_room_for_object(access, version.key, body.size));
-        auto chosen = co_await foreign_intake::encryption_for(&access, wanted.encryption(), &note);
-        CO_TRY_ASSIGN(encryption, chosen);
+        CO_TRY_ASSIGN(encryption,
+                      co_await foreign_intake::encryption_for(&access, wanted.encryption(), &note));
         // Clients verify what they read by this one.
         if (version.foreign.has_checksum()) body.checksum = version.foreign.checksum();
         if (body.checksum.type() == proto::CHECKSUM_TYPE_COMPOSITE) body.checksum.Clear();
-        auto read =
-            co_await foreign_intake::store_body(&access, std::move(body), encryption, md5s_);
-        CO_TRY_ASSIGN(stored, read);
+        CO_TRY_ASSIGN(stored, co_await foreign_intake::store_body(&access, std::move(body),
+                                                                  encryption, md5s_));
     }
     proto::Command command = plan_put(access.bucket, version.key, {}, wanted.headers(), stored);
     *command.mutable_put_object()->mutable_foreign() = version.foreign;
@@ -433,9 +432,9 @@ runtime::Task<S3Result<Taken>> Intake::put(ForeignVersion version, ForeignBody b
     if (wanted.has_retention()) *made.mutable_retention() = wanted.retention();
     made.set_legal_hold(wanted.legal_hold());
     encryption.put_into(made);
-    auto committed =
-        co_await foreign_intake::commit_as(context_, &caller_, std::move(command), &stored);
-    CO_TRY_ASSIGN(const proto::Answer& answer, committed);
+    CO_TRY_ASSIGN(
+        const proto::Answer& answer,
+        co_await foreign_intake::commit_as(context_, &caller_, std::move(command), &stored));
     if (foreign_intake::is_about_namesake(answer)) {
         auto followed = co_await follow(version);
         co_return foreign_intake::after_namesake(std::move(followed));
@@ -450,8 +449,8 @@ runtime::Task<S3Result<ForeignUpload>> Intake::begin(ForeignVersion version) {
     if (wanted.delete_marker()) {
         co_return refuse(ErrorCode::kInvalidRequest, "A delete marker has no parts.");
     }
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await foreign_intake::bucket_of(context_, bucket_, id_, true));
     if (!access.bucket.has_lock() && !has_same_locks(wanted, proto::Version())) {
         co_return refuse(ErrorCode::kInvalidRequest, "Bucket is missing Object Lock Configuration");
     }
@@ -466,8 +465,8 @@ runtime::Task<S3Result<ForeignUpload>> Intake::begin(ForeignVersion version) {
         co_return ForeignUpload{entry.upload.upload_id(), std::move(parts)};
     }
     CO_TRY(check_room_for_object(access, version.key, wanted.size()));
-    auto chosen = co_await foreign_intake::encryption_for(&access, wanted.encryption(), &note);
-    CO_TRY_ASSIGN(const NewEncryption& encryption, chosen);
+    CO_TRY_ASSIGN(const NewEncryption& encryption,
+                  co_await foreign_intake::encryption_for(&access, wanted.encryption(), &note));
 
     std::array<std::byte, 16> random{};
     context_->world->random.fill(random);
@@ -483,8 +482,8 @@ runtime::Task<S3Result<ForeignUpload>> Intake::begin(ForeignVersion version) {
     if (wanted.has_retention()) *upload.mutable_retention() = wanted.retention();
     upload.set_legal_hold(wanted.legal_hold());
     encryption.put_into(upload);
-    auto committed = co_await foreign_intake::commit_as(context_, &caller_, std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer& answer, committed);
+    CO_TRY_ASSIGN(const proto::Answer& answer,
+                  co_await foreign_intake::commit_as(context_, &caller_, std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return std::unexpected(error_of(answer));
     co_return ForeignUpload{std::string(id.view())};
 }
@@ -494,8 +493,8 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
     if (number == 0 || number > meta::kMaxParts) {
         co_return refuse(ErrorCode::kInvalidRequest, "Parts have numbers from 1 to 10000.");
     }
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await foreign_intake::bucket_of(context_, bucket_, id_, true));
     CO_TRY_ASSIGN(const auto begun, foreign_intake::upload_named(access, caller_, key, upload));
     const auto sealer = foreign_intake::sealer_of(begun.encryption());
     if (sealer) {
@@ -508,8 +507,8 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
         body.checksum.set_algorithm(begun.foreign().checksum().algorithm());
     }
     const NewEncryption encryption{begun.encryption(), sealer};
-    auto read = co_await foreign_intake::store_body(&access, std::move(body), encryption, md5s_);
-    CO_TRY_ASSIGN(Stored && stored, read);
+    CO_TRY_ASSIGN(Stored && stored,
+                  co_await foreign_intake::store_body(&access, std::move(body), encryption, md5s_));
     proto::Command command;
     proto::PutPart& change = *command.mutable_put_part();
     change.set_bucket_id(access.bucket.bucket_id());
@@ -518,9 +517,9 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
     change.set_is_foreign(true);
     *change.mutable_part() = part_of(stored, number);
     if (stored.body.blob) *change.add_new_blobs() = *stored.body.blob;
-    auto committed =
-        co_await foreign_intake::commit_as(context_, &caller_, std::move(command), &stored);
-    CO_TRY_ASSIGN(const proto::Answer& answer, committed);
+    CO_TRY_ASSIGN(
+        const proto::Answer& answer,
+        co_await foreign_intake::commit_as(context_, &caller_, std::move(command), &stored));
     if (answer.status() != proto::Answer::OK) co_return std::unexpected(error_of(answer));
     co_return part_of(stored, number);
 }
@@ -528,8 +527,8 @@ runtime::Task<S3Result<proto::Part>> Intake::put_part(std::string key, std::stri
 runtime::Task<S3Result<Taken>> Intake::complete(ForeignVersion version, std::string upload,
                                                 std::vector<proto::Part> parts) {
     const S3Result<std::string> note = judge_foreign(&version, true);
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await foreign_intake::bucket_of(context_, bucket_, id_, true));
     const auto begun = foreign_intake::upload_named(access, caller_, version.key, upload);
     if (!begun && begun.error().code != ErrorCode::kNoSuchUpload) {
         co_return std::unexpected(begun.error());
@@ -556,15 +555,14 @@ runtime::Task<S3Result<Taken>> Intake::complete(ForeignVersion version, std::str
             add_to_note(&taken->note, foreign_intake::kOwnKeyNote);
         }
     } else if (taken || !is_passing(taken.error())) {
-        const auto ended = co_await abort(version.key, upload);
-        CO_TRY(ended);
+        CO_TRY(co_await abort(version.key, upload));
     }
     co_return taken;
 }
 
 runtime::Task<S3Result<>> Intake::abort(std::string key, std::string upload) {
-    auto opened = co_await foreign_intake::bucket_of(context_, bucket_, id_, true);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await foreign_intake::bucket_of(context_, bucket_, id_, true));
     const auto begun = foreign_intake::upload_named(access, caller_, key, upload);
     if (!begun && begun.error().code == ErrorCode::kNoSuchUpload) co_return S3Result<>();
     if (!begun) co_return std::unexpected(begun.error());
@@ -572,8 +570,8 @@ runtime::Task<S3Result<>> Intake::abort(std::string key, std::string upload) {
     command.mutable_abort_upload()->set_bucket_id(access.bucket.bucket_id());
     command.mutable_abort_upload()->set_key(key);
     command.mutable_abort_upload()->set_upload_id(upload);
-    auto committed = co_await foreign_intake::commit_as(context_, &caller_, std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer& answer, committed);
+    CO_TRY_ASSIGN(const proto::Answer& answer,
+                  co_await foreign_intake::commit_as(context_, &caller_, std::move(command)));
     if (answer.status() == proto::Answer::OK || answer.status() == proto::Answer::NO_SUCH_UPLOAD) {
         co_return S3Result<>();
     }

@@ -55,10 +55,9 @@ Task<Result<void>> add_risks(const BucketAccess* access, bool names_parts,
     for (const Entry& entry : page->entries()) {
         places.push_back({access->bucket.name(), entry.key(), meta::name_of_origin(entry.id())});
     }
-    const auto risks = co_await lost_bytes->risks_of(places);
-    CO_TRY(risks);
+    CO_TRY_ASSIGN(const auto risks, co_await lost_bytes->risks_of(places));
     for (std::size_t at = 0; Entry & entry : *page->mutable_entries()) {
-        const reconcile::Risk risk = risks->at(at++);
+        const reconcile::Risk risk = risks.at(at++);
         if (risk == reconcile::Risk::kUnavailable) entry.set_bytes(Entry::UNAVAILABLE);
         if (risk == reconcile::Risk::kNoKey) entry.set_bytes(Entry::NO_KEY);
         if (risk == reconcile::Risk::kLost) entry.set_bytes(Entry::LOST);

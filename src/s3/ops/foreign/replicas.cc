@@ -41,8 +41,7 @@ S3Result<T> for_s3(Result<T> result) {
 
 // Checks only who the sender is. Permissions are checked later, for each key.
 Task<S3Result<BucketAccess>> open_for_sender(Context* context, const VerifiedRequest* request) {
-    auto opened = co_await precheck_bucket(context, request);
-    CO_TRY_ASSIGN(BucketAccess && access, opened);
+    CO_TRY_ASSIGN(BucketAccess && access, co_await precheck_bucket(context, request));
     CO_TRY_ASSIGN(const auto setting,
                   for_s3(access.view.setting(access.id, proto::BucketSetting::kReplicas)));
     const Identity& who = request->identity();
@@ -149,14 +148,12 @@ Task<S3Result<std::string>> read_exactly(RequestBody* body, std::size_t size) {
 
 Task<S3Result<>> read_message(const VerifiedRequest* request, RequestBody* body,
                               google::protobuf::MessageLite* message) {
-    auto front = co_await read_exactly(body, 4);
-    CO_TRY_ASSIGN(const std::string& length, front);
+    CO_TRY_ASSIGN(const std::string& length, co_await read_exactly(body, 4));
     const std::size_t size = base::get_be32(length.data());
     if (size > kMaxReplicaMessageBytes) {
         co_return refuse(ErrorCode::kInvalidRequest, "The message has more than 1 MiB.");
     }
-    auto read = co_await read_exactly(body, size);
-    CO_TRY_ASSIGN(const std::string& text, read);
+    CO_TRY_ASSIGN(const std::string& text, co_await read_exactly(body, size));
     if (request->header(kReplicaHashHeader) != sha256_hex(text)) {
         co_return refuse(ErrorCode::kBadDigest,
                          fmt::format("The message does not match {}.", kReplicaHashHeader));
@@ -291,14 +288,11 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
         co_return answer_of(std::move(taken));
     }
     if (asked->step() == ReplicaRequest::BEGIN) {
-        auto begun = co_await intake.begin(std::move(version));
-        CO_TRY_ASSIGN(const ForeignUpload& upload, begun);
+        CO_TRY_ASSIGN(const ForeignUpload& upload, co_await intake.begin(std::move(version)));
         co_return answer_of(upload);
     }
     if (asked->step() == ReplicaRequest::PART) {
-        auto stored =
-            co_await intake.put_part(request.key(), asked->upload(), part.number(), bytes);
-        CO_TRY(stored);
+        CO_TRY(co_await intake.put_part(request.key(), asked->upload(), part.number(), bytes));
         co_return ReplicaAnswer();
     }
     if (asked->step() == ReplicaRequest::COMPLETE) {
@@ -312,8 +306,7 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
         co_return put;
     }
     if (asked->step() == ReplicaRequest::ABORT) {
-        auto ended = co_await intake.abort(request.key(), asked->upload());
-        CO_TRY(ended);
+        CO_TRY(co_await intake.abort(request.key(), asked->upload()));
         co_return ReplicaAnswer();
     }
     co_return refuse(ErrorCode::kNotImplemented,
@@ -380,8 +373,8 @@ S3Result<proto::ReplicaPage> page_of_all(const BucketAccess& access,
 
 runtime::Task<S3Result<Reply>> get_replica_greeting(Context* context,
                                                     const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await replica_ops::open_for_sender(context, request);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await replica_ops::open_for_sender(context, request));
     CO_TRY_ASSIGN(auto greeting, replica_ops::greeting_of(access));
     CO_TRY_ASSIGN(const auto counters, replica_ops::for_s3(access.view.counters(access.id)));
     *greeting.mutable_receipts() = counters.receipts();
@@ -390,27 +383,23 @@ runtime::Task<S3Result<Reply>> get_replica_greeting(Context* context,
 
 runtime::Task<S3Result<Reply>> put_replica(Context* context, const VerifiedRequest* request,
                                            RequestBody* body) {
-    auto opened = co_await replica_ops::open_for_sender(context, request);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await replica_ops::open_for_sender(context, request));
     proto::ReplicaRequest asked;
-    auto read = co_await replica_ops::read_message(request, body, &asked);
-    CO_TRY(read);
+    CO_TRY(co_await replica_ops::read_message(request, body, &asked));
     auto taken = co_await replica_ops::take_step(&access, &asked, body);
     if (taken || !is_passing(taken.error())) co_await replica_ops::skip_rest(body);
     CO_TRY_ASSIGN(proto::ReplicaAnswer answer, taken);
-    const auto added =
-        co_await replica_ops::add_receipts(&access, asked.receipts().mark(), &answer);
-    CO_TRY(added);
+    CO_TRY(co_await replica_ops::add_receipts(&access, asked.receipts().mark(), &answer));
     co_return replica_ops::reply_with(answer.SerializeAsString());
 }
 
 runtime::Task<S3Result<Reply>> list_replicas(Context* context, const VerifiedRequest* request,
                                              RequestBody* body) {
-    auto opened = co_await replica_ops::open_for_sender(context, request);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access,
+                  co_await replica_ops::open_for_sender(context, request));
     proto::ReplicaQuery query;
-    auto read = co_await replica_ops::read_message(request, body, &query);
-    CO_TRY(read);
+    CO_TRY(co_await replica_ops::read_message(request, body, &query));
     co_await replica_ops::skip_rest(body);
     if (query.has_offer()) co_return co_await replica_ops::answer_offer(&access, query.offer());
     CO_TRY(replica_ops::check_epoch(access, query.epoch()));

@@ -19,8 +19,7 @@ runtime::Task<S3Result<Reply>> post_site_message(Context* context, const Verifie
         request->identity().access_key_id != meta::pairing_key_id(pairing)) {
         co_return refuse(ErrorCode::kAccessDenied, "Only a paired first site can send this.");
     }
-    auto read = co_await read_all(body, kMaxSiteEnvelopeBytes);
-    CO_TRY_ASSIGN(std::string envelope, read);
+    CO_TRY_ASSIGN(std::string envelope, co_await read_all(body, kMaxSiteEnvelopeBytes));
     auto answer = co_await context->site->answer(std::move(pairing), std::move(envelope));
     if (!answer && answer.error().code == Code::kInvalid) {
         co_return refuse(ErrorCode::kInvalidRequest, answer.error().context);

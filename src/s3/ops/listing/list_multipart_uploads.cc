@@ -93,8 +93,7 @@ runtime::Task<S3Result<Reply>> list_multipart_uploads(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody*) {
     CO_TRY_ASSIGN(const UploadListing listing, parse_upload_listing(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     UploadPage page;
     if (listing.limit > 0) {
         meta::ListQuery query{listing.prefix, listing.delimiter, listing.from.after,

@@ -128,8 +128,7 @@ S3Result<std::string> render_versions(const BucketAccess& access, const VersionL
 runtime::Task<S3Result<Reply>> list_object_versions(Context* context,
                                                     const VerifiedRequest* request, RequestBody*) {
     CO_TRY_ASSIGN(const VersionListing listing, parse_version_listing(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const auto marker, place_of_marker(access, listing));
     VersionPage page;
     if (listing.limit > 0) {

@@ -38,10 +38,8 @@ std::string render_list_v1(const RequestHead& head, const std::string& bucket,
 runtime::Task<S3Result<Reply>> list_objects(Context* context, const VerifiedRequest* request,
                                             RequestBody*) {
     CO_TRY_ASSIGN(const ObjectListing listing, parse_list_v1(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
-    auto rendered = co_await render_objects(&access, &listing);
-    CO_TRY_ASSIGN(const ObjectRows rows, rendered);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
+    CO_TRY_ASSIGN(const ObjectRows rows, co_await render_objects(&access, &listing));
     co_return xml_reply(render_list_v1(request->head(), request->bucket(), listing, rows));
 }
 

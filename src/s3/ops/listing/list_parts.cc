@@ -52,8 +52,7 @@ runtime::Task<S3Result<Reply>> list_parts(Context* context, const VerifiedReques
     CO_TRY_ASSIGN(page.limit, count_argument("max-parts", head.param("max-parts"), kMaxListed));
     CO_TRY_ASSIGN(page.marker,
                   marker_argument("part-number-marker", head.param("part-number-marker")));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const base::UploadId id, requested_upload(head));
     CO_TRY_ASSIGN(const proto::Upload upload, find_upload(access, request->key(), id));
     CO_TRY(check_upload_key(*context, head, upload.encryption()));

@@ -235,8 +235,7 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
                                                          RequestBody* body) {
     const RequestHead& head = request->head();
     CO_TRY_ASSIGN(proto::CompleteUpload complete, parse_complete_headers(head));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const base::UploadId id, requested_upload(head));
     // This may be a retry for an upload that has ended, so the state machine decides about a
     // missing one.
@@ -249,9 +248,8 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
         CO_TRY(check_upload_key(*context, head, (*upload)->encryption()));
         CO_TRY(check_repeated_headers(access, *request, **upload));
     }
-    auto text = co_await read_all(body, kMaxCompleteBodyBytes);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(auto parts, parse_part_list(*text));
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxCompleteBodyBytes));
+    CO_TRY_ASSIGN(auto parts, parse_part_list(text));
     for (proto::CompletedPart& part : parts) *complete.add_parts() = std::move(part);
     CO_TRY(reconcile_checksums(*upload ? &**upload : nullptr, complete));
 
@@ -260,8 +258,8 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
     complete.set_upload_id(std::string(id.view()));
     proto::Command command;
     *command.mutable_complete_upload() = complete;
-    auto committed = co_await commit_body(context, access.request, std::move(command), nullptr);
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome,
+                  co_await commit_body(context, access.request, std::move(command), nullptr));
     if (!outcome.ok()) co_return std::unexpected(refusal_of(outcome.answer, id, complete));
     CO_TRY_ASSIGN(const auto version,
                   completed_version(access, request->key(), *upload, outcome.answer));

@@ -58,12 +58,10 @@ runtime::Task<S3Result<Reply>> create_multipart_upload(Context* context,
     const RequestHead& head = request->head();
     CO_TRY_ASSIGN(proto::ObjectHeaders headers, parse_object_headers(head));
     CO_TRY_ASSIGN(const UploadChecksum checksum, upload_checksum(head));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const NewAcl acl, acl_of_new(access, *request));
     CO_TRY_ASSIGN(const WantedLock lock, wanted_lock(head, access));
-    auto encrypted = co_await new_encryption(context, &head, &access);
-    CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
+    CO_TRY_ASSIGN(const NewEncryption encryption, co_await new_encryption(context, &head, &access));
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     CO_TRY(check_room_for_object(access, request->key(), 0));  // before all its parts are sent
 
@@ -81,8 +79,7 @@ runtime::Task<S3Result<Reply>> create_multipart_upload(Context* context,
     acl.put_into(*command.mutable_create_upload()->mutable_upload());
     encryption.put_into(*command.mutable_create_upload()->mutable_upload());
     remember_start(access, *command.mutable_create_upload()->mutable_upload());
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply = xml_reply(render(*request, id));
     if (context->settings->access_log) reply.note().upload_id = id.hex();

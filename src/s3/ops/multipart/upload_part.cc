@@ -64,8 +64,7 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
     const RequestHead& head = request->head();
     CO_TRY_ASSIGN(const std::uint32_t number,
                   part_number_argument(param_or_empty(head, "partNumber")));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const base::UploadId id, requested_upload(head));
     CO_TRY_ASSIGN(const proto::Upload upload, find_upload(access, request->key(), id));
     CO_TRY(check_part_checksum(upload, body->announced()));
@@ -74,14 +73,13 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
     CO_TRY(check_room_for_part(access, id, number, body->length().value_or(0)));
 
     CO_TRY_ASSIGN(const NewEncryption encryption, part_encryption(*context, head, access, upload));
-    auto read =
-        co_await store_request_body(&access, body, upload.checksum_algorithm(), encryption.sealer);
-    CO_TRY_ASSIGN(Stored stored, read);
+    CO_TRY_ASSIGN(
+        Stored stored,
+        co_await store_request_body(&access, body, upload.checksum_algorithm(), encryption.sealer));
     proto::Command command = plan_part(upload, part_of(stored, number));
     if (stored.body.blob) *command.mutable_put_part()->add_new_blobs() = *stored.body.blob;
-    auto committed =
-        co_await commit_body(context, access.request, std::move(command), &stored.body);
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome,
+                  co_await commit_body(context, access.request, std::move(command), &stored.body));
     if (!outcome.ok()) {
         co_await context->objects->discard(std::move(stored.body));
         co_return std::unexpected(error_of(outcome.answer));

@@ -53,12 +53,10 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
                                                                   std::uint32_t number,
                                                                   bool by_value) {
     const RequestHead& head = request->head();
-    auto target_opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess target, target_opened);
+    CO_TRY_ASSIGN(const BucketAccess target, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const base::UploadId id, requested_upload(head));
     CO_TRY_ASSIGN(const proto::Upload upload, find_upload(target, request->key(), id));
-    auto origin_opened = co_await open_copy_source(context, request, source);
-    CO_TRY_ASSIGN(const CopyOrigin origin, origin_opened);
+    CO_TRY_ASSIGN(const CopyOrigin origin, co_await open_copy_source(context, request, source));
     CO_TRY(check_repeated_headers(target, *request, upload));
     CO_TRY_ASSIGN(const objects::ByteRange range,
                   plan_copy_range(source->range, origin.version.size()));
@@ -74,15 +72,14 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
         command = plan_part(upload, shared_part(origin.version, number));
         command.mutable_put_part()->add_shared_blobs(origin.version.parts(0).blob_id());
     } else {
-        auto rewritten = co_await store_copy(&target, &origin, range, upload.checksum_algorithm(),
-                                             encryption.sealer);
-        CO_TRY_ASSIGN(stored, rewritten);
+        CO_TRY_ASSIGN(stored, co_await store_copy(&target, &origin, range,
+                                                  upload.checksum_algorithm(), encryption.sealer));
         command = plan_part(upload, part_of(*stored, number));
         if (stored->body.blob) *command.mutable_put_part()->add_new_blobs() = *stored->body.blob;
     }
     objects::StoredBody* const body = stored ? &stored->body : nullptr;
-    auto committed = co_await commit_body(context, target.request, std::move(command), body);
-    CO_TRY_ASSIGN(Committed outcome, committed);
+    CO_TRY_ASSIGN(Committed outcome,
+                  co_await commit_body(context, target.request, std::move(command), body));
     if (outcome.ok()) {
         co_return CopiedPart{std::move(outcome.answer), shown_version(origin.version),
                              encryption.record, target.bucket.region()};
@@ -117,8 +114,8 @@ runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const Verified
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     for (int attempt = 0; attempt < kMaxCopyAttempts; ++attempt) {
         const bool by_value = attempt + 1 == kMaxCopyAttempts;
-        auto tried = co_await copy_part_once(context, request, &source, number, by_value);
-        CO_TRY_ASSIGN(const std::optional<CopiedPart> copied, tried);
+        CO_TRY_ASSIGN(const std::optional<CopiedPart> copied,
+                      co_await copy_part_once(context, request, &source, number, by_value));
         if (!copied) continue;
         Reply reply = xml_reply(render(copied->answer));
         if (const std::string& id = copied->source_version; id != "null") {

@@ -125,10 +125,8 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
                                                          const VerifiedRequest* request,
                                                          const CopySource* source,
                                                          const CopyRequest* copy, bool by_value) {
-    auto target_opened = co_await precheck_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess target, target_opened);
-    auto origin_opened = co_await open_copy_source(context, request, source);
-    CO_TRY_ASSIGN(const CopyOrigin origin, origin_opened);
+    CO_TRY_ASSIGN(const BucketAccess target, co_await precheck_bucket(context, request));
+    CO_TRY_ASSIGN(const CopyOrigin origin, co_await open_copy_source(context, request, source));
     CO_TRY(authorize_copy(target, *source, origin, *copy));
     CO_TRY(check_change(*copy, target, origin.version));
     CO_TRY(check_source_size(origin.version.size()));
@@ -140,18 +138,17 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     lock.put_into(*put.mutable_version());
     CO_TRY_ASSIGN(const NewAcl acl, acl_of_new(target, *request));
     acl.put_into(*put.mutable_version());
-    auto encrypted =
-        co_await copy_encryption(context, &request->head(), &target, &origin.version.encryption());
-    CO_TRY_ASSIGN(const NewEncryption encryption, encrypted);
+    CO_TRY_ASSIGN(
+        const NewEncryption encryption,
+        co_await copy_encryption(context, &request->head(), &target, &origin.version.encryption()));
     encryption.put_into(*put.mutable_version());
     CO_TRY(check_room_for_object(target, request->key(), origin.version.size()));
     std::optional<Stored> stored;
     if (by_value || must_rewrite(*copy, origin.version) ||
         !can_share_bodies(origin.version.encryption(), encryption.record)) {
-        auto rewritten =
-            co_await store_copy(&target, &origin, objects::ByteRange{0, origin.version.size()},
-                                algorithm_for(*copy, origin.version), encryption.sealer);
-        CO_TRY_ASSIGN(stored, rewritten);
+        CO_TRY_ASSIGN(stored, co_await store_copy(
+                                  &target, &origin, objects::ByteRange{0, origin.version.size()},
+                                  algorithm_for(*copy, origin.version), encryption.sealer));
         take_stored(*stored, put);
     } else {
         for (std::string& blob : blobs_of(origin.version)) put.add_shared_blobs(std::move(blob));
@@ -160,8 +157,8 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
     objects::StoredBody* const body = stored ? &stored->body : nullptr;
     proto::Version written;
     if (target.bucket.has_lifecycle()) written = put.version();
-    auto committed = co_await commit_body(context, target.request, std::move(command), body);
-    CO_TRY_ASSIGN(Committed outcome, committed);
+    CO_TRY_ASSIGN(Committed outcome,
+                  co_await commit_body(context, target.request, std::move(command), body));
     if (outcome.ok()) {
         written.set_modified_ms(outcome.answer.modified_ms());
         co_return Copied{std::move(outcome.answer),
@@ -231,8 +228,8 @@ runtime::Task<S3Result<Reply>> copy_object(Context* context, const VerifiedReque
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     for (int attempt = 0; attempt < kMaxCopyAttempts; ++attempt) {
         const bool by_value = attempt + 1 == kMaxCopyAttempts;
-        auto tried = co_await copy_once(context, request, &source, &copy, by_value);
-        CO_TRY_ASSIGN(const std::optional<Copied> copied, tried);
+        CO_TRY_ASSIGN(const std::optional<Copied> copied,
+                      co_await copy_once(context, request, &source, &copy, by_value));
         if (!copied) continue;
         Reply reply = xml_reply(render(copied->answer, copied->parts));
         if (const std::string& id = copied->source_version; id != "null") {

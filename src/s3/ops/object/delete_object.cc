@@ -71,8 +71,7 @@ runtime::Task<S3Result<proto::Answer>> perform_delete(Context* context,
                                                       const VerifiedRequest* request,
                                                       proto::Command command) {
     const bool compares = !command.delete_object().precondition().if_match_etag().empty();
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(Committed outcome, committed);
+    CO_TRY_ASSIGN(Committed outcome, co_await commit(context, request, std::move(command)));
     switch (outcome.answer.status()) {
         case proto::Answer::OK:
         case proto::Answer::NO_SUCH_KEY:
@@ -94,8 +93,7 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
                                              RequestBody*) {
     CO_TRY_ASSIGN(const auto version, requested_version(request->head()));
     CO_TRY_ASSIGN(proto::Precondition precondition, delete_precondition(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY(check_requested_version(request->head(), access.bucket));
     proto::Command command =
         plan_delete(access.bucket, request->key(), version, std::move(precondition), *request);
@@ -109,8 +107,8 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
     if (is_forced_delete(request->head())) {
         CO_TRY(mark_as_forced(access, *command.mutable_delete_object()));
     }
-    auto deleted = co_await perform_delete(context, request, std::move(command));
-    CO_TRY_ASSIGN(const proto::Answer answer, deleted);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await perform_delete(context, request, std::move(command)));
     Reply reply;
     reply.status = 204;
     if (answer.delete_marker()) reply.header("x-amz-delete-marker", "true");

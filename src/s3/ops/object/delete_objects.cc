@@ -182,11 +182,9 @@ S3Result<> check_body_is_vouched_for(const RequestHead& head, const RequestBody&
 runtime::Task<S3Result<Reply>> delete_objects(Context* context, const VerifiedRequest* request,
                                               RequestBody* body) {
     CO_TRY(check_body_is_vouched_for(request->head(), *body));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
-    auto text = co_await read_all(body, kMaxDeleteBodyBytes);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(DeleteList list, parse_delete_list(*text));
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxDeleteBodyBytes));
+    CO_TRY_ASSIGN(DeleteList list, parse_delete_list(text));
     CO_TRY(drop_slashes_of_list(*context, access.view, &list));
     std::vector<DeleteOutcome> outcomes;
     outcomes.reserve(list.objects.size());

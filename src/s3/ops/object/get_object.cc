@@ -13,8 +13,7 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedRequest* request,
                                           RequestBody* body) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(auto&& outline, find_outline(access, request->key(), wanted));
     const proto::Version& version = outline.head();
     CO_TRY(check_unsigned_read(*request, version));
@@ -23,8 +22,7 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
     if (Pace* const pace = body->pace(); pace != nullptr && !pace->may_read(plan.range.length)) {
         // The blobs of this view may be collected while it waits, so it begins anew.
         outline = {};
-        auto entered = co_await pace->wait_as_large_read();
-        CO_TRY(entered);
+        CO_TRY(co_await pace->wait_as_large_read());
         auto again = co_await get_object(context, request, body);
         co_return again;
     }

@@ -14,8 +14,7 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> get_object_acl(Context* context, const VerifiedRequest* request,
                                               RequestBody*) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const proto::Version version, find_head(access, request->key(), wanted));
     const proto::Acl* const acl =
         access.bucket.has_acls() && version.has_acl() ? &version.acl() : nullptr;

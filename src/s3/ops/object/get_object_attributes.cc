@@ -119,8 +119,7 @@ runtime::Task<S3Result<Reply>> get_object_attributes(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
     CO_TRY_ASSIGN(const Attributes wanted, parse_attributes(request->head()));
     CO_TRY_ASSIGN(const auto id, requested_version(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const auto& outline, find_outline(access, request->key(), id));
     const proto::Version& version = outline.head();
     CO_TRY(authorize_key_use(access, request->key(), version.encryption(), KeyUse::kDecrypt));

@@ -11,8 +11,7 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> head_object(Context* context, const VerifiedRequest* request,
                                            RequestBody*) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const auto& outline, find_outline(access, request->key(), wanted));
     const proto::Version& version = outline.head();
     if (context->is_of_website) {

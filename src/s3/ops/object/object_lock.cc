@@ -31,8 +31,7 @@ struct Locked {
 runtime::Task<S3Result<Locked>> open_locked(Context* context, const VerifiedRequest* request,
                                             const SentFacts* sent = nullptr) {
     CO_TRY_ASSIGN(const auto id, requested_version(request->head()));
-    auto opened = co_await open_bucket(context, request, sent);
-    CO_TRY_ASSIGN(BucketAccess access, opened);
+    CO_TRY_ASSIGN(BucketAccess access, co_await open_bucket(context, request, sent));
     if (!access.bucket.has_lock()) {
         co_return refuse(ErrorCode::kInvalidRequest, "Bucket is missing Object Lock Configuration");
     }
@@ -52,8 +51,8 @@ void address(Body& body, const Locked& locked, const std::string& key) {
 
 runtime::Task<S3Result<Reply>> change(Context* context, const Locked* locked,
                                       proto::Command command) {
-    auto committed = co_await commit(context, locked->access.request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome,
+                  co_await commit(context, locked->access.request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     co_return Reply{};
 }
@@ -99,8 +98,7 @@ S3Result<bool> parse_legal_hold(std::string_view text) {
 
 runtime::Task<S3Result<Reply>> get_object_retention(Context* context,
                                                     const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await open_locked(context, request);
-    CO_TRY_ASSIGN(const Locked locked, opened);
+    CO_TRY_ASSIGN(const Locked locked, co_await open_locked(context, request));
     if (!locked.version.has_retention()) {
         co_return refuse(ErrorCode::kNoSuchObjectLockConfiguration);
     }
@@ -115,18 +113,15 @@ runtime::Task<S3Result<Reply>> get_object_retention(Context* context,
 runtime::Task<S3Result<Reply>> put_object_retention(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    auto opened = co_await precheck_bucket(context, request);
-    CO_TRY(opened);
-    auto text = co_await read_all(body, kMaxSettingBytes);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(auto wanted, parse_retention(*text, opened->group->retention_now()));
+    CO_TRY_ASSIGN(auto opened, co_await precheck_bucket(context, request));
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxSettingBytes));
+    CO_TRY_ASSIGN(auto wanted, parse_retention(text, opened.group->retention_now()));
     SentFacts sent;
     if (wanted) {
         sent = facts_of_retention(name_of(wanted->mode()), wanted->until_ms(),
                                   context->world->clock.unix_ms());
     }
-    auto allowed = co_await open_locked(context, request, &sent);
-    CO_TRY_ASSIGN(const Locked locked, allowed);
+    CO_TRY_ASSIGN(const Locked locked, co_await open_locked(context, request, &sent));
     if (wanted) {
         CO_TRY(check_mode_change(locked, *wanted, request->head()));
         keep_rounded_date(locked.version.retention(), *wanted);
@@ -143,8 +138,7 @@ runtime::Task<S3Result<Reply>> put_object_retention(Context* context,
 
 runtime::Task<S3Result<Reply>> get_object_legal_hold(Context* context,
                                                      const VerifiedRequest* request, RequestBody*) {
-    auto opened = co_await open_locked(context, request);
-    CO_TRY_ASSIGN(const Locked locked, opened);
+    CO_TRY_ASSIGN(const Locked locked, co_await open_locked(context, request));
     if (locked.version.legal_hold() == proto::LEGAL_HOLD_NEVER) {
         co_return refuse(ErrorCode::kNoSuchObjectLockConfiguration);
     }
@@ -158,14 +152,11 @@ runtime::Task<S3Result<Reply>> get_object_legal_hold(Context* context,
 runtime::Task<S3Result<Reply>> put_object_legal_hold(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body) {
-    auto opened = co_await precheck_bucket(context, request);
-    CO_TRY(opened);
-    auto text = co_await read_all(body, kMaxSettingBytes);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(const bool is_on, parse_legal_hold(*text));
+    CO_TRY(co_await precheck_bucket(context, request));
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxSettingBytes));
+    CO_TRY_ASSIGN(const bool is_on, parse_legal_hold(text));
     const SentFacts sent{{"s3:object-lock-legal-hold", is_on ? "ON" : "OFF"}};
-    auto allowed = co_await open_locked(context, request, &sent);
-    CO_TRY_ASSIGN(const Locked locked, allowed);
+    CO_TRY_ASSIGN(const Locked locked, co_await open_locked(context, request, &sent));
     proto::Command command;
     address(*command.mutable_put_legal_hold(), locked, request->key());
     command.mutable_put_legal_hold()->set_is_on(is_on);

@@ -84,8 +84,7 @@ Reply plan_post_reply(const RequestHead& head, const std::string& bucket, const 
 
 runtime::Task<S3Result<Reply>> post_object(Context* context, const VerifiedRequest* request,
                                            RequestBody* body) {
-    auto written = co_await write_object(context, request, body);
-    CO_TRY_ASSIGN(const PutOutcome outcome, written);
+    CO_TRY_ASSIGN(const PutOutcome outcome, co_await write_object(context, request, body));
     co_return plan_post_reply(request->head(), request->bucket(), request->key(), outcome);
 }
 

@@ -74,21 +74,21 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     const RequestHead& head = request->head();
     CO_TRY_ASSIGN(proto::ObjectHeaders && headers, parse_object_headers(head));
     CO_TRY_ASSIGN(proto::Precondition && precondition, write_precondition(head));
-    auto opened = co_await open_bucket(context, request);
-    CO_TRY_ASSIGN(const BucketAccess& access, opened);
+    CO_TRY_ASSIGN(const BucketAccess& access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(const NewAcl& acl, acl_of_new(access, *request));
     CO_TRY_ASSIGN(const WantedLock& lock, wanted_lock(head, access));
-    auto encrypted = co_await new_encryption(context, &head, &access);
-    CO_TRY_ASSIGN(const NewEncryption& encryption, encrypted);
+    CO_TRY_ASSIGN(const NewEncryption& encryption,
+                  co_await new_encryption(context, &head, &access));
     CO_TRY(check_early(access, request->key(), precondition));
     CO_TRY(check_room_for_object(access, request->key(), body->length().value_or(0)));
     if (base::planted(base::Bug::kPreconditionTooEarly)) precondition.Clear();
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
 
     const bool announced = body->announced() != proto::CHECKSUM_NONE;
-    auto read = co_await store_request_body(
-        &access, body, announced ? proto::CHECKSUM_NONE : kDefaultChecksum, encryption.sealer);
-    CO_TRY_ASSIGN(Stored && stored, read);
+    CO_TRY_ASSIGN(
+        Stored && stored,
+        co_await store_request_body(
+            &access, body, announced ? proto::CHECKSUM_NONE : kDefaultChecksum, encryption.sealer));
     auto fits = check_put_size(stored.body.size);
     if (!fits) {
         co_await context->objects->discard(std::move(stored.body));
@@ -101,9 +101,8 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     encryption.put_into(*command.mutable_put_object()->mutable_version());
     std::optional<proto::Version> written;  // only if it can expire
     if (access.bucket.has_lifecycle()) written = command.put_object().version();
-    auto committed =
-        co_await commit_body(context, access.request, std::move(command), &stored.body);
-    CO_TRY_ASSIGN(const Committed& outcome, committed);
+    CO_TRY_ASSIGN(const Committed& outcome,
+                  co_await commit_body(context, access.request, std::move(command), &stored.body));
     if (!outcome.ok()) {
         co_await context->objects->discard(std::move(stored.body));
         co_return std::unexpected(error_of(outcome.answer));
@@ -122,8 +121,7 @@ runtime::Task<S3Result<Reply>> put_object(Context* context, const VerifiedReques
     if (!body->length()) co_return refuse(ErrorCode::kMissingContentLength);
     CO_TRY(check_put_size(*body->length()));
     CO_TRY(check_digest(request->head(), *body));
-    auto written = co_await write_object(context, request, body);
-    CO_TRY_ASSIGN(PutOutcome && outcome, written);
+    CO_TRY_ASSIGN(PutOutcome && outcome, co_await write_object(context, request, body));
     Reply reply;
     reply.header("ETag", quoted_etag(outcome.etag));
     add_checksum_headers(reply, outcome.checksum, 0);

@@ -14,8 +14,7 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
                                             Tags tags, int status) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     const SentFacts sent = facts_of_object_tags(tags);
-    auto opened = co_await open_bucket(context, request, &sent);
-    CO_TRY_ASSIGN(const BucketAccess access, opened);
+    CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request, &sent));
     CO_TRY_ASSIGN(const proto::Version version,
                   find_head(access, request->key(), wanted, request->head().method));
     proto::Command command;
@@ -31,8 +30,7 @@ runtime::Task<S3Result<Reply>> replace_tags(Context* context, const VerifiedRequ
         put.set_version_id(std::string(found.view()));
     }
     *put.mutable_tags() = std::move(tags);
-    auto committed = co_await commit(context, request, std::move(command));
-    CO_TRY_ASSIGN(const Committed outcome, committed);
+    CO_TRY_ASSIGN(const Committed outcome, co_await commit(context, request, std::move(command)));
     if (!outcome.ok()) co_return std::unexpected(error_of(outcome.answer));
     Reply reply;
     reply.status = status;
@@ -44,9 +42,8 @@ runtime::Task<S3Result<Reply>> put_object_tagging(Context* context, const Verifi
                                                   RequestBody* body) {
     auto opened = co_await precheck_bucket(context, request);  // replace_tags() authorizes
     CO_TRY(opened);
-    auto text = co_await read_all(body, kMaxTaggingBodyBytes);
-    CO_TRY(text);
-    CO_TRY_ASSIGN(Tags tags, parse_tag_xml(*text, meta::kMaxTags));
+    CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxTaggingBodyBytes));
+    CO_TRY_ASSIGN(Tags tags, parse_tag_xml(text, meta::kMaxTags));
     auto replaced = co_await replace_tags(context, request, std::move(tags), 200);
     co_return replaced;
 }

@@ -33,23 +33,21 @@ Task<void> work_on(Drill* drill, runtime::World* world, Task<Result<void>> work)
 }
 
 Task<Result<void>> write_backup(Process* process, std::string file) {
-    auto written = co_await process->node->metadata().back_up(std::move(file));
-    CO_TRY(written);
+    CO_TRY(co_await process->node->metadata().back_up(std::move(file)));
     auto synced = co_await process->world->disk.sync_dir("");
     co_return synced;
 }
 
 Task<Result<void>> put_metadata_away(runtime::World* world, std::string to) {
-    auto moved = co_await world->disk.rename(std::string(node::kMetaDir), std::move(to));
-    CO_TRY(moved);
+    CO_TRY(co_await world->disk.rename(std::string(node::kMetaDir), std::move(to)));
     auto synced = co_await world->disk.sync_dir("");
     co_return synced;
 }
 
 Task<Result<void>> recover_from(runtime::World* world, node::Options options, std::string file) {
-    auto plan = co_await node::plan_recovery(world, options, &world->disk, std::move(file));
-    CO_TRY(plan);
-    auto done = co_await node::perform_recovery(world, std::move(options), std::move(*plan));
+    CO_TRY_ASSIGN(auto plan,
+                  co_await node::plan_recovery(world, options, &world->disk, std::move(file)));
+    auto done = co_await node::perform_recovery(world, std::move(options), std::move(plan));
     co_return done;
 }
 
