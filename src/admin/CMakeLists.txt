@@ -1,6 +1,6 @@
 hamster_room(admin
     SOURCES
-        api.cc openapi.cc request_reader.cc sent_back.cc descriptions/descriptions.cc
+        api.cc openapi.cc request_reader.cc sent_back.cc
         call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
         fields.cc http_server.cc identities.cc key_uses.cc
         metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc

@@ -20,7 +20,12 @@ namespace hamster::admin {
 struct Failure {
     std::string error;
     std::string message;
-    Fields fields() { return {{"error", &error}, {"message", &message, kRequired}}; }
+    Fields fields() {
+        return {{"error", &error,
+                 "A code for programs. The manual's page on the admin API lists the codes of each "
+                 "status."},
+                {"message", &message, "For people: what was wrong, and what to do.", kRequired}};
+    }
 };
 
 class Control final : public HttpHandler {

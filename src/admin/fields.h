@@ -4,7 +4,10 @@
 //     struct DrainRequest {
 //         std::string node;
 //         bool agreed = false;
-//         Fields fields() { return {{"node", &node, kRequired}, {"agreed", &agreed}}; }
+//         Fields fields() {
+//             return {{"node", &node, "The name of the node.", kRequired},
+//                     {"agreed", &agreed, "Go on although redundancy sinks."}};
+//         }
 //     };
 //
 // A member is a bool, an unsigned number, a double, a string, another message, or an optional, a
@@ -63,6 +66,21 @@ struct Field {
           value(member),
           rules(its_rules),
           complaint(its_complaint) {}
+    // The fields of the admin API have a description, which the OpenAPI document shows.
+    template <class T>
+    Field(std::string_view its_name, T* member, const char* its_description,
+          unsigned its_rules = kPlain, std::string_view its_complaint = {})
+        : Field(its_name, member, its_rules, its_complaint) {
+        description = its_description;
+    }
+
+    // Documents the values that a text of an answer has in this release, as in "up|down". Unlike
+    // one_of(), it checks nothing.
+    [[nodiscard]] Field values(std::string_view separated_by_bars) const {
+        Field documented = *this;
+        documented.known_values = separated_by_bars;
+        return documented;
+    }
 
     // Restricts a string, or each string of a list, to `values`, which must be a constant. A
     // request with another value is refused; a response from a later release may have one.
@@ -80,6 +98,8 @@ struct Field {
     // standard text.
     std::string_view complaint;
     std::span<const std::string_view> choices;  // empty: any value
+    std::string_view description;
+    std::string_view known_values;  // see values()
 };
 using Fields = std::vector<Field>;
 

@@ -7,11 +7,11 @@
 #include <boost/core/demangle.hpp>
 #include <boost/json/serialize.hpp>
 #include <cctype>
+#include <ranges>
 #include <utility>
 #include <vector>
 
 #include "admin/control.h"
-#include "admin/descriptions/descriptions.h"
 #include "admin/operation.h"
 
 namespace hamster::admin {
@@ -60,14 +60,36 @@ JsonObject whole_number_schema(const Type& type) {
     return schema;
 }
 
+// Fields of these names mean the same in all messages, unless they have a description of their own.
+constexpr std::pair<std::string_view, std::string_view> kCommonFields[] = {
+    {"bucket", "The name of the bucket."},
+    {"version_id", "The id of the version, as S3 writes it."},
+    {"node_id", "The id of the node, in hex."},
+    {"after", "The `next` of the page before. Leave it out for the first page."},
+    {"next",
+     "Send it as `after` for the next page, even if this one is empty. Null or empty: the end."},
+};
+
+std::string_view description_of(const Field& field) {
+    for (const auto& [name, text] : kCommonFields) {
+        if (field.description.empty() && field.name == name) return text;
+    }
+    return field.description;
+}
+
+std::vector<std::string_view> values_of(const Field& field) {
+    std::vector<std::string_view> values(field.choices.begin(), field.choices.end());
+    for (const auto value : std::views::split(field.known_values, '|')) values.emplace_back(value);
+    return values;
+}
+
 // Only a request has an `enum`: a generated client must not fail at a value of a later release.
-void add_description(const Type& message, const Field& field, Direction direction,
-                     JsonObject* schema) {
-    FieldDescription described = description_of(name_of_message(message), field.name);
-    if (!field.choices.empty()) described.values.assign(field.choices.begin(), field.choices.end());
-    if (!described.text.empty()) (*schema)["description"] = described.text;
-    if (described.values.empty()) return;
-    JsonArray values(described.values.begin(), described.values.end());
+void add_description(const Field& field, Direction direction, JsonObject* schema) {
+    const std::string_view description = description_of(field);
+    const std::vector<std::string_view> known = values_of(field);
+    if (!description.empty()) (*schema)["description"] = description;
+    if (known.empty()) return;
+    JsonArray values(known.begin(), known.end());
     JsonObject& text = schema->contains("items") ? schema->at("items").as_object() : *schema;
     const auto* const fallback = text.if_contains("default");
     if (fallback != nullptr && std::ranges::count(values, *fallback) == 0)
@@ -75,9 +97,9 @@ void add_description(const Type& message, const Field& field, Direction directio
     if (text.contains("type") && text.at("type").is_array()) values.emplace_back(nullptr);
     const bool is_checked = direction == Direction::kRequest && !field.choices.empty();
     text[is_checked ? "enum" : "x-extensible-enum"] = std::move(values);
-    if (is_checked || described.text.empty()) return;
+    if (is_checked || description.empty()) return;
     (*schema)["description"] =
-        fmt::format("{} Values: \"{}\".", described.text, fmt::join(described.values, "\", \""));
+        fmt::format("{} Values: \"{}\".", description, fmt::join(known, "\", \""));
 }
 
 // The schemas of one document. Each message is described once for each direction.
@@ -169,7 +191,7 @@ class Schemas {
                 continue;
             }
             JsonObject schema = of_field(field, direction);
-            add_description(type, field, direction, &schema);
+            add_description(field, direction, &schema);
             members->properties[field.name] = std::move(schema);
             const bool is_always_there =
                 direction == Direction::kRequest

@@ -6,8 +6,6 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "admin/descriptions/descriptions.h"
-
 namespace hamster::admin::openapi_test {
 
 struct Part {
@@ -65,17 +63,8 @@ TEST(OpenApi, EachFieldIsDescribed) {
     for (const auto& message : document.at_pointer("/components/schemas").as_object()) {
         for (const auto& field : message.value().at("properties").as_object()) {
             EXPECT_TRUE(field.value().as_object().contains("description"))
-                << "add " << message.key() << "." << field.key() << " to admin/descriptions/";
+                << "describe " << field.key() << " in the fields() of " << message.key();
         }
-    }
-}
-
-TEST(OpenApi, EachDescriptionIsUsed) {
-    const std::string document = openapi();
-    for (const FieldDescription& one : field_descriptions()) {
-        std::string text = boost::json::serialize(boost::json::string(one.text));
-        text.pop_back();  // its values may follow
-        EXPECT_TRUE(document.contains(text)) << one.messages.front() << "." << one.field;
     }
 }
 

@@ -123,9 +123,15 @@ struct Alarm {
     std::string action{};
     std::string manual{};
     Fields fields() {
-        return {{"name", &name},    {"severity", &severity}, {"subject", &subject},
-                {"text", &text},    {"meaning", &meaning},   {"action", &action},
-                {"manual", &manual}};
+        return {{"name", &name, "The kind of alarm, as the manual lists it."},
+                Field("severity", &severity, "Whether to act now, soon, or not at all.")
+                    .values("critical|warning|info"),
+                {"subject", &subject,
+                 "The node, bucket, user or target that it is about. Empty: the cluster."},
+                {"text", &text, "What is wrong."},
+                {"meaning", &meaning, "What it means for the data and for clients."},
+                {"action", &action, "What to do."},
+                {"manual", &manual, "The path and anchor of its place in the manual."}};
     }
 };
 
@@ -152,10 +158,12 @@ struct Assessment {
     std::string not_known{};  // why the list of alarms may be incomplete; empty if it is not
     std::vector<Alarm> alarms{};
     Fields fields() {
-        return {{"verdict", &verdict},
-                {"summary", &summary},
-                {"not_known", &not_known},
-                {"alarms", &alarms}};
+        return {Field("verdict", &verdict, "What all alarms together say.")
+                    .values("ok|warning|critical|unknown"),
+                {"summary", &summary, "The verdict as one sentence."},
+                {"not_known", &not_known,
+                 "Why there may be more alarms than these. Empty: there are no more."},
+                {"alarms", &alarms, "The alarms, the worst first."}};
     }
 };
 

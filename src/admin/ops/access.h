@@ -19,12 +19,14 @@ iam::Outcome<proto::Entity> managed_policy_named(const meta::View& view, const s
 // The response to a change.
 struct Noted {
     std::optional<std::string> note{};  // a consequence that the operator should know of
-    Fields fields() { return {{"note", &note}}; }
+    Fields fields() { return {{"note", &note, "A consequence that you should know of."}}; }
 };
 struct EntityRequest {
     std::string name{};  // of a provider: its URL
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the policy or group, or the URL of the provider."}};
+    }
 };
 
 struct PolicyInfo {
@@ -35,13 +37,17 @@ struct PolicyInfo {
     std::vector<std::string> roles{};
     std::string document{};
     Fields fields() {
-        return {{"name", &name},     {"built_in", &built_in}, {"users", &users},
-                {"groups", &groups}, {"roles", &roles},       {"document", &document}};
+        return {{"name", &name, "The name of the policy."},
+                {"built_in", &built_in, "It comes with Hamster, and cannot be changed."},
+                {"users", &users, "The users that have it. AttachPolicy changes them."},
+                {"groups", &groups, "The groups that have it. AttachPolicy changes them."},
+                {"roles", &roles, "The roles that have it."},
+                {"document", &document, "The policy, as JSON inside a string."}};
     }
 };
 struct PolicyList {
     std::vector<PolicyInfo> policies{};
-    Fields fields() { return {{"policies", &policies}}; }
+    Fields fields() { return {{"policies", &policies, "The built-in and the stored policies."}}; }
 };
 runtime::Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing request);
 
@@ -50,7 +56,10 @@ struct PolicyRequest {
     std::string name{};
     std::string document{};
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name}, {"document", &document, kDocument}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the policy."},
+                {"document", &document, "The policy, as JSON inside a string.", kDocument}};
+    }
 };
 runtime::Task<Result<Noted>> put_policy(UsersCall* node, PolicyRequest request);
 runtime::Task<Result<Noted>> delete_policy(UsersCall* node, EntityRequest request);
@@ -60,7 +69,11 @@ struct AttachRequest {
     std::optional<std::string> user{};
     std::optional<std::string> group{};  // in place of a user
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name}, {"user", &user}, {"group", &group}}; }
+    Fields fields() {
+        return {{"name", &name, "The name or ARN of the policy."},
+                {"user", &user, "The user who gets or loses it."},
+                {"group", &group, "The group that gets or loses it, in place of a user."}};
+    }
 };
 runtime::Task<Result<Noted>> attach_policy(UsersCall* node, AttachRequest request);
 runtime::Task<Result<Noted>> detach_policy(UsersCall* node, AttachRequest request);
@@ -72,13 +85,19 @@ struct PolicyTestRequest {
     std::vector<std::vector<std::string>> context{};  // pairs of a condition key and its value
     Fields fields() {
         return {
-            {"user", &user}, {"action", &action}, {"resource", &resource}, {"context", &context}};
+            {"user", &user, "The user who would ask."},
+            {"action", &action, "Such as `s3:GetObject`."},
+            {"resource", &resource, "A bucket, BUCKET/KEY, or an ARN. An admin action needs none."},
+            {"context", &context, "Pairs of a condition key and its value."}};
     }
 };
 struct PolicyVerdict {
     bool allowed = false;
     std::string why{};
-    Fields fields() { return {{"allowed", &allowed}, {"why", &why}}; }
+    Fields fields() {
+        return {{"allowed", &allowed, "The request would be allowed."},
+                {"why", &why, "What decides it, for people."}};
+    }
 };
 runtime::Task<Result<PolicyVerdict>> test_policies(UsersCall* node, PolicyTestRequest request);
 
@@ -86,11 +105,15 @@ struct GroupInfo {
     std::string name{};
     std::vector<std::string> users{};
     std::vector<std::string> policies{};
-    Fields fields() { return {{"name", &name}, {"users", &users}, {"policies", &policies}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the group."},
+                {"users", &users, "The names of its members."},
+                {"policies", &policies, "The names of its attached and inline policies."}};
+    }
 };
 struct GroupList {
     std::vector<GroupInfo> groups{};
-    Fields fields() { return {{"groups", &groups}}; }
+    Fields fields() { return {{"groups", &groups, "All groups."}}; }
 };
 runtime::Task<Result<GroupList>> list_groups(UsersCall* node, Nothing request);
 runtime::Task<Result<Noted>> create_group(UsersCall* node, EntityRequest request);
@@ -100,7 +123,10 @@ struct MembershipRequest {
     std::string name{};  // of the group
     std::string user{};
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name}, {"user", &user}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the group."},
+                {"user", &user, "The user who joins or leaves."}};
+    }
 };
 runtime::Task<Result<Noted>> add_to_group(UsersCall* node, MembershipRequest request);
 runtime::Task<Result<Noted>> remove_from_group(UsersCall* node, MembershipRequest request);
@@ -114,18 +140,20 @@ struct ProviderInfo {
     std::optional<SignOnInfo> sign_on{};
     TokenRules token_rules{};
     Fields fields() {
-        return {{"name", &name},
-                {"arn", &arn},
-                {"audiences", &audiences},
-                {"approved", &approved},
-                {"keys", &keys},
-                {"sign_on", &sign_on},
-                {"token_rules", &token_rules}};
+        return {
+            {"name", &name, "The URL of the provider: the issuer of its tokens."},
+            {"arn", &arn, "How trust policies name it."},
+            {"audiences", &audiences, "All audiences whose tokens are accepted."},
+            {"approved", &approved, "Root has approved it, so it is in use."},
+            Field("keys", &keys, "Where its public keys come from.").values("fetched|given"),
+            {"sign_on", &sign_on, "How it signs people in to the console. Absent: it does not."},
+            {"token_rules", &token_rules,
+             "Which policies its tokens get without a role. Absent: they need a role."}};
     }
 };
 struct ProviderList {
     std::vector<ProviderInfo> providers{};
-    Fields fields() { return {{"providers", &providers}}; }
+    Fields fields() { return {{"providers", &providers, "All OpenID providers."}}; }
 };
 runtime::Task<Result<ProviderList>> list_providers(UsersCall* node, Nothing request);
 
@@ -141,9 +169,18 @@ struct ProviderRequest {
     Caller caller = nullptr;
     // By mistake, `keys` may have private keys beside the public ones.
     Fields fields() {
-        return {{"name", &name},           {"audiences", &audiences}, {"keys", &keys, kSecret},
-                {"keep_keys", &keep_keys}, flattened(&sign_on),       {"token_rules", &token_rules},
-                {"force", &force}};
+        return {{"name", &name, "The URL of the provider: the issuer of its tokens."},
+                {"audiences", &audiences, "All audiences whose tokens are accepted."},
+                {"keys", &keys,
+                 "A JWK set, as JSON inside a string. Empty: nodes fetch it. What a listing shows "
+                 "keeps it.",
+                 kSecret},
+                {"keep_keys", &keep_keys, "Leave the keys as they are, in place of `keys`."},
+                flattened(&sign_on),
+                {"token_rules", &token_rules,
+                 "Which policies its tokens get without a role. Left out: the rules stay."},
+                {"force", &force,
+                 "Approve it although everybody who has an account there could take a role."}};
     }
 };
 runtime::Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request);

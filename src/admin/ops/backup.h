@@ -19,24 +19,37 @@ struct BackupFile {
     std::string file{};           // in the data directory
     std::uint64_t log_entry = 0;  // the last Raft log entry in the backup
     std::string time{};
-    Fields fields() { return {{"file", &file}, {"log_entry", &log_entry}, {"time", &time}}; }
+    Fields fields() {
+        return {{"file", &file, "The backup, in the data directory."},
+                {"log_entry", &log_entry, "The last entry of the log that the backup holds."},
+                {"time", &time, "When the backup was made."}};
+    }
 };
 // A backup that failed is done, too, and has `error` in place of the file.
 struct BackupProgress {
     bool done = false;
     std::optional<std::string> error{};
     std::optional<BackupFile> written{};
-    Fields fields() { return {{"done", &done}, {"error", &error}, flattened(&written)}; }
+    Fields fields() {
+        return {{"done", &done, "The backup is written, or has failed."},
+                {"error", &error, "Why it has failed."},
+                flattened(&written)};
+    }
 };
 runtime::Task<Result<BackupProgress>> get_backup(BackupCall* node, Nothing request);
 
 struct KeptRequest {
     std::uint64_t log_entry = 0;
-    Fields fields() { return {{"log_entry", &log_entry, kRequired}}; }
+    Fields fields() {
+        return {{"log_entry", &log_entry, "The last entry of the log that the backup holds.",
+                 kRequired}};
+    }
 };
 struct BackupNoted {
     bool noted = false;  // the cluster remembers it; false below format level 7
-    Fields fields() { return {{"noted", &noted}}; }
+    Fields fields() {
+        return {{"noted", &noted, "The cluster remembers the backup. False below level 7."}};
+    }
 };
 runtime::Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request);
 
@@ -50,13 +63,16 @@ struct BackupStatus {
     std::optional<std::string> master_key_changed{};
     std::optional<std::string> secret_changed{};
     Fields fields() {
-        return {{"time", &time},
-                {"node", &node},
-                {"log_entry", &log_entry},
-                {"fits", &fits},
-                {"objects_rewritten", &objects_rewritten, kOrNull},
-                {"master_key_changed", &master_key_changed, kOrNull},
-                {"secret_changed", &secret_changed, kOrNull}};
+        return {{"time", &time, "When the backup was made."},
+                {"node", &node, "The node that made it."},
+                {"log_entry", &log_entry, "The last entry of the log that the backup holds."},
+                {"fits", &fits, "No object has been stored anew since the backup."},
+                {"objects_rewritten", &objects_rewritten,
+                 "Since when objects that were stored anew make it out of date.", kOrNull},
+                {"master_key_changed", &master_key_changed,
+                 "Since when a new master key makes it out of date.", kOrNull},
+                {"secret_changed", &secret_changed,
+                 "Since when a new cluster secret makes it out of date.", kOrNull}};
     }
 };
 // Returns nullopt if no backup is known.

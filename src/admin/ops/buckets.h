@@ -28,15 +28,17 @@ struct BucketInfo {
     std::uint64_t bytes = 0;
     std::vector<std::string> settings{};
     Fields fields() {
-        return {{"name", &name},
-                {"owner", &owner},
-                {"created", &created},
-                Field("versioning", &versioning).one_of(kVersionings),
-                {"object_lock", &object_lock},
-                {"objects", &objects},
-                {"versions", &versions},
-                {"bytes", &bytes},
-                {"settings", &settings}};
+        return {
+            {"name", &name, "The name of the bucket."},
+            {"owner", &owner, "The user who owns it, or `root`."},
+            {"created", &created, "When it was made."},
+            Field("versioning", &versioning, "Whether it keeps older versions.")
+                .one_of(kVersionings),
+            {"object_lock", &object_lock, "Its versions can be locked."},
+            {"objects", &objects, "The current objects."},
+            {"versions", &versions, "All versions, with delete markers."},
+            {"bytes", &bytes, "The size of all versions, and of uploads in progress."},
+            {"settings", &settings, "The settings that it has, such as `policy` and `lifecycle`."}};
     }
 };
 
@@ -47,17 +49,19 @@ struct BucketPage {
     std::string endpoint{};
     std::string region{};
     Fields fields() {
-        return {{"buckets", &buckets},
+        return {{"buckets", &buckets, "In the order of their names."},
                 {"next", &next, kOrNull},
-                {"endpoint", &endpoint},
-                {"region", &region}};
+                {"endpoint", &endpoint,
+                 "Where applications reach S3: `-public-url`, or else a guess. Empty: the asked "
+                 "node serves no S3."},
+                {"region", &region, "The region that answers name."}};
     }
 };
 
 struct BucketPageRequest {
     std::optional<std::string> bucket{};
     std::optional<std::string> after{};
-    Fields fields() { return {{"bucket", &bucket}, {"after", &after}}; }
+    Fields fields() { return {{"bucket", &bucket, "Only this bucket."}, {"after", &after}}; }
 };
 // In name order.
 runtime::Task<Result<BucketPage>> list_buckets(Call* node, BucketPageRequest request);
@@ -70,10 +74,13 @@ struct NewBucketRequest {
     bool dry_run = false;
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
-                {"owner", &owner},
-                {"versioning", &versioning},
-                {"object_lock", &object_lock, kIfSet},
-                {"dry_run", &dry_run, kIfSet}};
+                {"owner", &owner, "The user who gets it. Not given: root."},
+                {"versioning", &versioning,
+                 "It keeps older versions. Not given: only at a first site, which copies no other "
+                 "buckets."},
+                {"object_lock", &object_lock,
+                 "Its versions can be locked. That turns versioning on.", kIfSet},
+                {"dry_run", &dry_run, "Change nothing, but refuse what would be refused.", kIfSet}};
     }
 };
 // The page has the new bucket; after a dry run, none.

@@ -21,9 +21,10 @@ struct UserWithPair {
     std::string secret_access_key{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"name", &name, kRequired},
-                {"access_key_id", &access_key_id, kRequired},
-                {"secret_access_key", &secret_access_key, kRequired | kSecret}};
+        return {{"name", &name, "The name of the user.", kRequired},
+                {"access_key_id", &access_key_id, "The id of the key pair.", kRequired},
+                {"secret_access_key", &secret_access_key,
+                 "The secret of the key pair. It cannot be read again.", kRequired | kSecret}};
     }
 };
 struct KeyWithPair {
@@ -35,12 +36,18 @@ struct KeyWithPair {
     std::optional<std::string> key_name{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"name", &name, kRequired},
-                {"key_name", &key_name},
-                {"access_key_id", &access_key_id, kRequired},
-                {"secret_access_key", &secret_access_key, kRequired | kSecret},
-                {"expires", &expires},
-                {"policy", &policy, kDocument}};
+        return {{"name", &name, "The name of the user.", kRequired},
+                {"key_name", &key_name,
+                 "What the key is for, in up to 64 characters. Empty: it has no name."},
+                {"access_key_id", &access_key_id, "The id of the key pair.", kRequired},
+                {"secret_access_key", &secret_access_key,
+                 "The secret of the key pair. It cannot be read again.", kRequired | kSecret},
+                {"expires", &expires,
+                 "When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never."},
+                {"policy", &policy,
+                 "A policy, as JSON inside a string. The key may do only what both it and its user "
+                 "allow.",
+                 kDocument}};
     }
 };
 // The secret is not sent back.
@@ -49,7 +56,11 @@ struct ChosenKey {
     std::string access_key_id{};
     std::optional<std::string> warning{};
     Fields fields() {
-        return {{"name", &name}, {"access_key_id", &access_key_id}, {"warning", &warning}};
+        return {{"name", &name, "The name of the user."},
+                {"access_key_id", &access_key_id, "The id of the key pair."},
+                {"warning", &warning,
+                 "Policies give access to an earlier user of this name, which the new one does not "
+                 "get."}};
     }
 };
 

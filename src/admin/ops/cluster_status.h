@@ -22,7 +22,9 @@ namespace hamster::admin {
 struct ShardBacklog {
     std::uint64_t shards = 0;
     std::uint64_t bytes = 0;
-    Fields fields() { return {{"shards", &shards}, {"bytes", &bytes}}; }
+    Fields fields() {
+        return {{"shards", &shards, "The number of shards."}, {"bytes", &bytes, "Their size."}};
+    }
 };
 
 // The backlog and the progress of one member's repair work (the reconciler).
@@ -42,20 +44,22 @@ struct RepairStatus {
     std::uint64_t scrub_passes = 0;
     std::uint32_t unchecked_percent = 0;  // of its shards, not checked for presence since start
     Fields fields() {
-        return {{"missing", &missing},
-                {"moving", &moving},
-                {"damaged", &damaged},
-                {"extra", &extra},
-                {"held", &held, kOrNull},
-                {"beyond_repair", &beyond_repair},
-                {"degraded_objects", &degraded_objects},
-                {"restored_shards", &restored_shards},
-                {"restored_bytes", &restored_bytes},
-                {"bytes_per_second", &bytes_per_second},
-                {"seconds_left", &seconds_left},
-                {"scrub_percent", &scrub_percent},
-                {"scrub_passes", &scrub_passes},
-                {"unchecked_percent", &unchecked_percent}};
+        return {
+            {"missing", &missing, "Shards that it should have, and lacks."},
+            {"moving", &moving, "Shards that the layout moves to it."},
+            {"damaged", &damaged, "Shards that it has found damaged."},
+            {"extra", &extra, "Shards that other nodes have by now. They go soon."},
+            {"held", &held, "All shards that lie on it. Null: an older release.", kOrNull},
+            {"beyond_repair", &beyond_repair, "Shards that cannot be restored."},
+            {"degraded_objects", &degraded_objects, "Objects that lack shards."},
+            {"restored_shards", &restored_shards, "Shards that it has restored."},
+            {"restored_bytes", &restored_bytes, "The size of the restored shards."},
+            {"bytes_per_second", &bytes_per_second, "How fast it restores."},
+            {"seconds_left", &seconds_left, "An estimate for the rest."},
+            {"scrub_percent", &scrub_percent, "How far the current scrub is."},
+            {"scrub_passes", &scrub_passes, "Scrubs that the node has finished since its start."},
+            {"unchecked_percent", &unchecked_percent,
+             "The part of its shards that it has not looked for since its start."}};
     }
 };
 
@@ -97,36 +101,51 @@ struct MemberVitals {
     std::vector<std::string> parted_from{};  // members whose committed log diverges
     std::vector<std::string> stalled_jobs{};
     Fields fields() {
-        return {{"not_ready", &not_ready},
-                {"disk_degraded", &disk_degraded},
-                {"metadata_damage", &metadata_damage},
-                {"contradictions", &contradictions},
-                {"recovered_to", &recovered_to},
-                {"other_cluster", &other_cluster},
-                {"development", &development},
-                {"corrupt_slices", &corrupt_slices},
-                {"missing_slices", &missing_slices},
-                {"damaged_files", &damaged_files},
-                {"unrepaired_files", &unrepaired_files},
-                {"less_redundancy", &less_redundancy},
-                {"failed_writes", &failed_writes},
-                {"wrong_stripes", &wrong_stripes},
-                {"lacking_seconds", &lacking_seconds},
-                {"shedding_seconds", &shedding_seconds},
-                {"stalled_ms", &stalled_ms},
-                {"clock_ahead_ms", &clock_ahead_ms},
-                {"clock_behind_ms", &clock_behind_ms},
-                {"open_descriptors", &open_descriptors},
-                {"descriptor_limit", &descriptor_limit},
-                {"disk_full_in_seconds", &disk_full_in_seconds, kOrNull},
-                {"tls_seconds_left", &tls_seconds_left, kOrNull},
-                {"certificate_seconds_left", &certificate_seconds_left, kOrNull},
-                {"ca_seconds_left", &ca_seconds_left, kOrNull},
-                {"set_back", &set_back},
-                {"set_back_found_by", &set_back_found_by},
-                {"set_back_found_at", &set_back_found_at},
-                {"parted_from", &parted_from},
-                {"stalled_jobs", &stalled_jobs}};
+        return {
+            {"not_ready", &not_ready,
+             "Why clients get 503 there. Empty also while it starts or stops."},
+            {"disk_degraded", &disk_degraded, "Why its disk counts as dying. Empty: it does not."},
+            {"metadata_damage", &metadata_damage, "The damage that it has found in its metadata."},
+            {"contradictions", &contradictions,
+             "What it has found in the metadata that does not fit together."},
+            {"recovered_to", &recovered_to, "The time that an unfinished recovery went back to."},
+            {"other_cluster", &other_cluster, "What it has noticed of another cluster."},
+            {"development", &development, "It runs with `-development`."},
+            {"corrupt_slices", &corrupt_slices, "Damaged slices found in the last 24 hours."},
+            {"missing_slices", &missing_slices, "Slices found missing in the last 24 hours."},
+            {"damaged_files", &damaged_files,
+             "Files of the metadata found damaged in the last 24 hours."},
+            {"unrepaired_files", &unrepaired_files,
+             "Which of them have no intact copy on this node now. Empty if all have one."},
+            {"less_redundancy", &less_redundancy,
+             "What a change of a host, a zone or the profile has cost in the last 24 hours."},
+            {"failed_writes", &failed_writes,
+             "Writes to its disk that failed in the last 24 hours."},
+            {"wrong_stripes", &wrong_stripes,
+             "Stripes with wrong parity found in the last 24 hours."},
+            {"lacking_seconds", &lacking_seconds,
+             "How long objects have lacked shards while it has restored none."},
+            {"shedding_seconds", &shedding_seconds,
+             "How long it has delayed or refused requests for overload."},
+            {"stalled_ms", &stalled_ms, "How much of the last minute its metadata has stalled."},
+            {"clock_ahead_ms", &clock_ahead_ms, "How far its clock is ahead."},
+            {"clock_behind_ms", &clock_behind_ms, "How far its clock is behind."},
+            {"open_descriptors", &open_descriptors, "The files and connections that it has open."},
+            {"descriptor_limit", &descriptor_limit, "How many it may open."},
+            {"disk_full_in_seconds", &disk_full_in_seconds,
+             "When its disk will be full at this rate. Null: not in sight.", kOrNull},
+            {"tls_seconds_left", &tls_seconds_left,
+             "Until its certificate for clients ends. 0: it has ended.", kOrNull},
+            {"certificate_seconds_left", &certificate_seconds_left,
+             "Until its certificate for other nodes ends. 0: it has ended.", kOrNull},
+            {"ca_seconds_left", &ca_seconds_left,
+             "Until the CA of the cluster ends. 0: it has ended.", kOrNull},
+            Field("set_back", &set_back, "Empty, unless its data directory was set back in time.")
+                .values("|lacks_entries|lacks_shards|caught_up"),
+            {"set_back_found_by", &set_back_found_by, "Who noticed that it was set back."},
+            {"set_back_found_at", &set_back_found_at, "When that was noticed."},
+            {"parted_from", &parted_from, "Members that have committed other changes than it has."},
+            {"stalled_jobs", &stalled_jobs, "Its jobs that make no progress."}};
     }
 };
 
@@ -176,45 +195,55 @@ struct MemberStatus {
     [[nodiscard]] bool has_several_disks() const { return disks.size() > 1; }
     [[nodiscard]] bool is_down() const { return state == "down"; }
     Fields fields() {
-        return {{"node", &node},
-                {"node_id", &node_id},
-                {"role", &role},
-                {"leader", &leader},
-                {"state", &state},
-                {"silent_ms", &silent_ms},
-                {"lag", &lag},
-                {"address", &address},
-                {"s3", &s3},
-                {"host", &host},
-                {"zone", &zone},
-                {"capacity_bytes", &capacity_bytes},
-                {"disk_free_bytes", &disk_free_bytes, kOrNull},
-                {"version", &version},
-                {"full", &full},
-                {"trouble", &trouble},
-                {"locked_keys", &locked_keys},
-                {"key_alarm", &key_alarm},
-                {"audit_stream_error", &audit_stream_error},
-                {"key_lack", &key_lack},
-                {"clear_text", &clear_text},
-                {"corrupt_slices", &corrupt_slices},
-                {"blobs", &blobs},
-                {"leaving", &leaving},
-                {"slots", &slots},
-                {"slots_owed", &slots_owed},
-                {"needed", &needed},
-                {"repair", &repair, kOrNull},
-                {"replaces", &replaces},
-                {"holds_level", &holds_level},
-                {"uptime_seconds", &uptime_seconds, kOrNull},
-                {"seconds_since_join", &seconds_since_join, kOrNull},
-                {"disk_total_bytes", &disk_total_bytes, kOrNull},
-                {"refusal", &refusal},
-                {"wants_metadata", &wants_metadata},
-                {"vitals", &vitals, kOrNull},
-                {"not_serving", &not_serving, kOrNull},
-                {"disks", &disks},
-                {"mirrors", &mirrors, kOrNull}};
+        return {
+            {"node", &node, "The name of the node."},
+            {"node_id", &node_id},
+            Field("role", &role, "Its part in Raft.").values("leader|voter|learner|joining"),
+            {"leader", &leader, "It is the leader."},
+            Field("state", &state, "How the leader sees it.")
+                .values("up|degraded|draining|drained|down"),
+            {"silent_ms", &silent_ms, "How long the leader has not heard from it."},
+            {"lag", &lag, "How many entries of the log it is behind."},
+            {"address", &address, "Where other nodes reach it."},
+            {"s3", &s3, "The address at which the node serves S3."},
+            {"host", &host, "The machine on which it runs."},
+            {"zone", &zone, "Its zone."},
+            {"capacity_bytes", &capacity_bytes, "The size with which the layout counts it."},
+            {"disk_free_bytes", &disk_free_bytes, "The free space on the node's disk.", kOrNull},
+            {"version", &version, "The release that the node runs."},
+            {"full", &full, "The node refuses writes for lack of space."},
+            {"trouble", &trouble, "Why it takes no part in the metadata. Empty: it does."},
+            {"locked_keys", &locked_keys,
+             "Why it cannot use some master key. Empty: it can use all."},
+            {"key_alarm", &key_alarm,
+             "Why its next start may not open the master keys. Empty: no reason."},
+            {"audit_stream_error", &audit_stream_error,
+             "Why its own records do not reach the audit export. Empty: they do."},
+            {"key_lack", &key_lack, "Why it cannot open the key for new objects. Empty: it can."},
+            {"clear_text", &clear_text, "Why it does not encrypt, although it has a master key."},
+            {"corrupt_slices", &corrupt_slices, "Slices that the node has found damaged."},
+            {"blobs", &blobs, "Blobs that only this member holds."},
+            {"leaving", &leaving, "It gives its slots away."},
+            {"slots", &slots, "Its slots in the layout."},
+            {"slots_owed", &slots_owed,
+             "Slots that have moved away from it, but are not copied yet."},
+            {"needed", &needed, "Why it cannot be removed yet, although it is drained."},
+            {"repair", &repair, "What its repair has to do, and has done. Null: not heard yet.",
+             kOrNull},
+            {"replaces", &replaces, "The member whose place it takes."},
+            {"holds_level", &holds_level, "Its operator wants the cluster to stay at its level."},
+            {"uptime_seconds", &uptime_seconds, "How long the node has been running.", kOrNull},
+            {"seconds_since_join", &seconds_since_join, "How long it has been a member.", kOrNull},
+            {"disk_total_bytes", &disk_total_bytes, "The size of the node's disk.", kOrNull},
+            {"refusal", &refusal, "Why it takes no new shards. Empty: it does."},
+            {"wants_metadata", &wants_metadata, "It waits for the metadata of the others."},
+            {"vitals", &vitals, "What it has measured of itself. Null: not heard yet.", kOrNull},
+            {"not_serving", &not_serving,
+             "Why clients get no answers there. Empty: they do. Null: not known.", kOrNull},
+            {"disks", &disks, "Its disks, ordered by their numbers."},
+            {"mirrors", &mirrors,
+             "The copies of its metadata on its own disks. Null: it has one directory, or is down.",
+             kOrNull}};
     }
 };
 // Fills in `member` from its health report. `now_ms` is the time by the clocks of the cluster.
@@ -228,11 +257,11 @@ struct MissingLink {
     std::string error{};    // empty: it has not been tried yet
     std::uint64_t seconds = 0;
     Fields fields() {
-        return {{"from", &from},
-                {"to", &to},
-                {"address", &address},
-                {"error", &error},
-                {"seconds", &seconds}};
+        return {{"from", &from, "The node that tries to connect."},
+                {"to", &to, "The node that it does not reach."},
+                {"address", &address, "The address of `to`."},
+                {"error", &error, "Why it fails. Empty: it has not been tried yet."},
+                {"seconds", &seconds, "How long this has lasted."}};
     }
 };
 
@@ -249,17 +278,19 @@ struct LeaderView {
     Releases upgrade{};
     std::vector<MissingLink> missing_links{};
     Fields fields() {
-        return {{"leader", &leader},
-                {"term", &term},
-                {"commit", &commit},
-                {"changing", &changing},
-                {"members", &members},
-                {"layout", &layout},
-                {"durability", &durability},
-                {"key_difference", &key_difference},
-                {"notes", &notes},
+        return {{"leader", &leader, "The name of the leader."},
+                {"term", &term, "The term of Raft."},
+                {"commit", &commit, "The last entry of the log that is committed."},
+                {"changing", &changing, "A change of the voters is under way."},
+                {"members", &members, "All nodes of the cluster."},
+                {"layout", &layout, "How objects are spread over the nodes."},
+                {"durability", &durability, "What survives how many more failures."},
+                {"key_difference", &key_difference,
+                 "How the master keys of the members differ. Empty: they do not."},
+                {"notes", &notes, "What else the operator should know."},
                 flattened(&upgrade),
-                {"missing_links", &missing_links}};
+                {"missing_links", &missing_links,
+                 "Pairs of running members of which one is not known to reach the other."}};
     }
 };
 
@@ -267,7 +298,10 @@ struct LeaderView {
 struct ClusterStatus {
     std::optional<std::string> error{};
     std::optional<LeaderView> view{};
-    Fields fields() { return {{"error", &error}, flattened(&view)}; }
+    Fields fields() {
+        return {{"error", &error, "Why no leader has answered. The other fields are absent then."},
+                flattened(&view)};
+    }
 };
 
 runtime::Task<ClusterStatus> cluster_status(const ClusterCall* node);

@@ -21,17 +21,22 @@ struct CompressionState {
     std::string cluster_mode{};
     bool encrypts = false;  // new objects are encrypted, so "on" compresses none
     Fields fields() {
-        return {{"bucket", &bucket},
-                {"mode", &mode},
-                {"follows_cluster", &follows_cluster},
-                {"cluster_mode", &cluster_mode},
-                {"encrypts", &encrypts}};
+        return {
+            {"bucket", &bucket, "The bucket. Without this field: the cluster."},
+            Field("mode", &mode, "What holds for new objects.").values("off|on|also-encrypted"),
+            {"follows_cluster", &follows_cluster, "The bucket has no choice of its own."},
+            Field("cluster_mode", &cluster_mode,
+                  "What holds for buckets without a choice of their own.")
+                .values("off|on|also-encrypted"),
+            {"encrypts", &encrypts, "New objects are encrypted here, so `on` compresses none."}};
     }
 };
 
 struct CompressionQuery {
     std::optional<std::string> bucket{};
-    Fields fields() { return {{"bucket", &bucket}}; }
+    Fields fields() {
+        return {{"bucket", &bucket, "The bucket. Without this field: the cluster."}};
+    }
 };
 runtime::Task<Result<CompressionState>> get_compression(KeysCall* node, CompressionQuery request);
 
@@ -40,7 +45,13 @@ struct CompressionRequest {
     std::optional<std::string> bucket{};
     std::string mode{};
     Fields fields() {
-        return {{"bucket", &bucket}, Field("mode", &mode, kRequired).one_of(kModes)};
+        return {
+            {"bucket", &bucket, "The bucket. Without this field: the cluster."},
+            Field(
+                "mode", &mode,
+                "`on` leaves encrypted objects out. With `default`, a bucket follows the cluster.",
+                kRequired)
+                .one_of(kModes)};
     }
 };
 runtime::Task<Result<CompressionState>> set_compression(KeysCall* node, CompressionRequest request);

@@ -23,7 +23,11 @@ Result<std::vector<SecondSender>> second_senders(const meta::View& view, std::ui
 struct ConfirmedMove {
     bool was_copy = false;
     std::vector<std::string> not_told{};  // members that were not notified, with the reasons
-    Fields fields() { return {{"was_copy", &was_copy}, {"not_told", &not_told}}; }
+    Fields fields() {
+        return {
+            {"was_copy", &was_copy, "The store counted as a copy until now."},
+            {"not_told", &not_told, "The members that could not be told, each with the reason."}};
+    }
 };
 runtime::Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing request);
 

@@ -19,14 +19,23 @@ namespace hamster::admin {
 struct StoredAmount {
     std::uint64_t objects = 0;
     std::uint64_t bytes = 0;
-    Fields fields() { return {{"objects", &objects}, {"bytes", &bytes}}; }
+    Fields fields() {
+        return {{"objects", &objects,
+                 "The number of stored bodies. Each part of an upload is one; a copy adds none."},
+                {"bytes", &bytes, "Their size."}};
+    }
 };
 
 // The counts for one kind of failure domain: disks, nodes, hosts or zones.
 struct DomainDurability {
     std::vector<StoredAmount> survives{};  // data that survives 0, 1, and 2 or more failures
     std::uint32_t planned = 0;  // failures that new objects survive while all nodes are up
-    Fields fields() { return {{"survives", &survives}, {"planned", &planned}}; }
+    Fields fields() {
+        return {
+            {"survives", &survives,
+             "Three amounts: what survives no more failure, one, and two or more."},
+            {"planned", &planned, "The failures that new objects survive while all nodes are up."}};
+    }
 };
 
 struct DurabilityCounts {
@@ -38,8 +47,14 @@ struct DurabilityCounts {
     // Has four amounts: 0, 1, 2, and 3 or more failures. Absent if each node has one disk.
     std::optional<DomainDurability> disks{};
     Fields fields() {
-        return {{"unreadable", &unreadable}, {"nodes", &nodes},           {"hosts", &hosts},
-                {"zones", &zones},           {"worst_case", &worst_case}, {"disks", &disks}};
+        return {{"unreadable", &unreadable, "What cannot be read now."},
+                {"nodes", &nodes, "What survives the loss of nodes."},
+                {"hosts", &hosts, "What survives the loss of hosts."},
+                {"zones", &zones, "What survives the loss of zones."},
+                {"worst_case", &worst_case, "Shards that may be there were counted as absent."},
+                {"disks", &disks,
+                 "What survives the loss of disks. It has a fourth amount: the third is for two "
+                 "failures, the fourth for three or more. Absent while each node has one disk."}};
     }
 };
 
@@ -47,7 +62,10 @@ struct DurabilityCounts {
 struct DurabilityStatus {
     std::optional<std::string> unknown{};  // why there are no counts
     std::optional<DurabilityCounts> counts{};
-    Fields fields() { return {{"unknown", &unknown}, flattened(&counts)}; }
+    Fields fields() {
+        return {{"unknown", &unknown, "Why there are no counts. The other fields are absent then."},
+                flattened(&counts)};
+    }
 };
 
 // Returns nullopt if the leader runs a release that does not count.

@@ -14,13 +14,24 @@ namespace hamster::admin {
 struct EncryptionRequest {
     static constexpr std::string_view kActions[] = {"on", "off", "existing", "look", "stop"};
     std::string action{};  // of new objects: on, off; of older ones: existing, look, stop
-    Fields fields() { return {Field("do", &action, kRequired).one_of(kActions)}; }
+    Fields fields() {
+        return {Field("do", &action,
+                      "`on` and `off` are for new objects. `existing` also encrypts older ones; "
+                      "`look` and `stop` are for that work.",
+                      kRequired)
+                    .one_of(kActions)};
+    }
 };
 struct Encryption {
     bool on = false;
     std::optional<bool> running{};  // this and `left` are absent after "on" and "off"
     std::optional<WorkLeft> left{};
-    Fields fields() { return {{"on", &on}, {"running", &running}, flattened(&left)}; }
+    Fields fields() {
+        return {{"on", &on, "All new objects are encrypted."},
+                {"running", &running,
+                 "Older objects are being encrypted. Absent after `on` and `off`."},
+                flattened(&left)};
+    }
 };
 runtime::Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest request);
 

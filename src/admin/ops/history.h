@@ -19,7 +19,13 @@ struct ResolveRequest {
     static constexpr std::string_view kActions[] = {"look", "compare", "restore", "discard"};
     std::string action = "look";
     std::string path{};  // of one history; empty means all of this node
-    Fields fields() { return {Field("do", &action).one_of(kActions), {"path", &path}}; }
+    Fields fields() {
+        return {Field("do", &action,
+                      "`look` only answers. The others begin work: poll with `look` until "
+                      "`working` is false.")
+                    .one_of(kActions),
+                {"path", &path, "Only the history at this path. Empty: all of this node."}};
+    }
 };
 
 struct HistoryVersion {
@@ -31,9 +37,14 @@ struct HistoryVersion {
     std::string to_bucket{};
     std::string error{};
     Fields fields() {
-        return {{"bucket", &bucket}, {"key", &key},   {"version_id", &version_id},
-                {"kind", &kind},     {"size", &size}, {"to_bucket", &to_bucket},
-                {"error", &error}};
+        return {{"bucket", &bucket, "The bucket that has it in the second history."},
+                {"key", &key, "The key of the object."},
+                {"version_id", &version_id, "Its id. Empty: the null version."},
+                {"kind", &kind,
+                 "object, marker, or lock if only its retention or legal hold is missing."},
+                {"size", &size, "Its length in bytes."},
+                {"to_bucket", &to_bucket, "The bucket that a restore puts it into."},
+                {"error", &error, "Why it could not be restored."}};
     }
 };
 
@@ -58,14 +69,20 @@ struct HistoryReport {
     std::vector<AuditRecord> changes{};
     [[nodiscard]] bool is_settled() const { return state == kRestored || state == kDiscarded; }
     Fields fields() {
-        return {{"path", &path},
-                {"state", &state},
-                {"summary", &summary},
-                {"version_count", &version_count},
-                {"failed_count", &failed_count},
-                {"change_count", &change_count},
-                {"versions", &versions},
-                {"changes", &changes}};
+        return {{"path", &path, "Where it lies on that node."},
+                {"state", &state,
+                 "comparing, differs, unreadable, missing, needs_restart, restored or discarded."},
+                {"summary", &summary,
+                 "What it has of its own, for people. Empty: it is being compared."},
+                {"version_count", &version_count,
+                 "How many versions and locks only this history has, or had before the restore."},
+                {"failed_count", &failed_count, "How many of them could not be restored."},
+                {"change_count", &change_count,
+                 "How many other changes it has, such as deletes. A restore does not repeat them."},
+                {"versions", &versions,
+                 "The first 1,000 of the versions, and the first 1,000 that have failed."},
+                {"changes", &changes,
+                 "The first 1,000 changes of objects, and the first 1,000 other changes."}};
     }
 };
 
@@ -74,7 +91,10 @@ struct HistoryAnswer {
     std::vector<HistoryReport> histories{};
     std::vector<HistoryNotice> elsewhere{};
     Fields fields() {
-        return {{"working", &working}, {"histories", &histories}, {"elsewhere", &elsewhere}};
+        return {{"working", &working, "The node is comparing, restoring or discarding."},
+                {"histories", &histories,
+                 "Those of this node, with those that were settled since its start."},
+                {"elsewhere", &elsewhere, "Those of other nodes."}};
     }
 };
 

@@ -25,10 +25,11 @@ struct ProfileInfo {
     std::optional<std::uint64_t> usable_bytes{};
     std::optional<std::string> survives{};  // "any 2 nodes"
     Fields fields() {
-        return {{"profile", &profile},
-                {"usable_percent", &usable_percent},
-                {"usable_bytes", &usable_bytes},
-                {"survives", &survives}};
+        return {{"profile", &profile, "The numbers of data and parity shards, such as `4+2`."},
+                {"usable_percent", &usable_percent,
+                 "The part of the disks that large objects can fill."},
+                {"usable_bytes", &usable_bytes, "What large objects can fill on these nodes."},
+                {"survives", &survives, "What it survives, for people."}};
     }
 };
 
@@ -39,7 +40,11 @@ struct Tolerance {
     std::uint32_t zones = 0;
     std::optional<std::uint32_t> disks{};  // absent: each node has one
     Fields fields() {
-        return {{"nodes", &nodes}, {"hosts", &hosts}, {"zones", &zones}, {"disks", &disks}};
+        return {{"nodes", &nodes, "How many nodes can be lost at once."},
+                {"hosts", &hosts, "How many hosts can be lost at once."},
+                {"zones", &zones, "How many zones can be lost at once."},
+                {"disks", &disks,
+                 "How many disks can be lost at once. Absent while each node has one."}};
     }
 };
 
@@ -48,7 +53,11 @@ struct StoredInProfile {
     std::string profile{};
     std::uint64_t blobs = 0;
     std::uint64_t bytes = 0;
-    Fields fields() { return {{"profile", &profile}, {"blobs", &blobs}, {"bytes", &bytes}}; }
+    Fields fields() {
+        return {{"profile", &profile, "The numbers of data and parity shards, such as `4+2`."},
+                {"blobs", &blobs, "The number of blobs."},
+                {"bytes", &bytes, "Their size."}};
+    }
 };
 
 struct ReencodeStatus {
@@ -60,13 +69,14 @@ struct ReencodeStatus {
     std::optional<std::uint64_t> blobs_left{};  // null until they are counted
     std::optional<std::uint64_t> bytes_left{};
     Fields fields() {
-        return {{"profile", &profile},
-                {"since", &since},
-                {"only_without_redundancy", &only_without_redundancy},
-                {"encrypts", &encrypts},
-                {"bytes_at_start", &bytes_at_start},
-                {"blobs_left", &blobs_left, kOrNull},
-                {"bytes_left", &bytes_left, kOrNull}};
+        return {{"profile", &profile, "The profile that they get."},
+                {"since", &since, "When the work began."},
+                {"only_without_redundancy", &only_without_redundancy,
+                 "It takes only objects that have no redundancy."},
+                {"encrypts", &encrypts, "It encrypts objects that are not encrypted."},
+                {"bytes_at_start", &bytes_at_start, "What there was to do when it began."},
+                {"blobs_left", &blobs_left, "The blobs that are still to do.", kOrNull},
+                {"bytes_left", &bytes_left, "The bytes that are still to do.", kOrNull}};
     }
 };
 
@@ -75,7 +85,11 @@ struct UnusedCapacity {
     std::string node{};
     std::uint64_t bytes = 0;
     std::optional<std::string> disk{};  // absent: the only one of the node
-    Fields fields() { return {{"node", &node}, {"bytes", &bytes}, {"disk", &disk}}; }
+    Fields fields() {
+        return {{"node", &node, "The name of the node."},
+                {"bytes", &bytes, "What stays empty on this disk when another one is full."},
+                {"disk", &disk, "The name of the disk. Absent if its node has only one."}};
+    }
 };
 
 struct LayoutStatus {
@@ -93,10 +107,20 @@ struct LayoutStatus {
     std::optional<std::uint64_t> fits_bytes{};  // see free_space.h
     Fields fields() {
         return {
-            flattened(&current),       {"version", &version},     {"width", &width},
-            {"pinned", &pinned},       {"tolerates", &tolerates}, {"slots_moving", &slots_moving},
-            {"degraded", &degraded},   {"stored", &stored},       {"reencode", &reencode, kOrNull},
-            {"hindrance", &hindrance}, {"unused", &unused},       {"fits_bytes", &fits_bytes}};
+            flattened(&current),
+            {"version", &version, "It grows with each change of the layout."},
+            {"width", &width, "The slots of one partition."},
+            {"pinned", &pinned, "The profile that the operator chose. Empty: none."},
+            {"tolerates", &tolerates, "The failures that this layout survives."},
+            {"slots_moving", &slots_moving, "Slots that are on their way to another node."},
+            {"degraded", &degraded, "Some object lacks a shard."},
+            {"stored", &stored, "What is stored in each profile. Empty while it is being counted."},
+            {"reencode", &reencode, "The work of storing objects anew. Null: there is none.",
+             kOrNull},
+            {"hindrance", &hindrance, "What the layout waits for. Empty: nothing."},
+            {"unused", &unused, "Space that stays empty because the disks differ in size."},
+            {"fits_bytes", &fits_bytes,
+             "How much more fits, of large objects: after parity, until the first disk is full."}};
     }
 };
 LayoutStatus layout_status(const proto::ClusterStatus& cluster);
@@ -104,7 +128,10 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster);
 struct DrainRequest {
     std::string node{};
     bool agreed = false;
-    Fields fields() { return {{"node", &node, kRequired}, {"agreed", &agreed}}; }
+    Fields fields() {
+        return {{"node", &node, "The name of the node, or its id in hex.", kRequired},
+                {"agreed", &agreed, "Go on where the answer would else be a `question`."}};
+    }
 };
 // The consequences of a drain, which the operator must confirm with `agreed`.
 struct DrainQuestion {
@@ -114,11 +141,12 @@ struct DrainQuestion {
     std::optional<std::uint64_t> disks_left{};  // absent: each node has one
     std::optional<std::string> warning{};
     Fields fields() {
-        return {{"now", &now},
-                {"then", &then},
-                {"bytes_to_store_anew", &bytes_to_store_anew},
-                {"disks_left", &disks_left},
-                {"warning", &warning}};
+        return {{"now", &now, "The profile before the drain."},
+                {"then", &then, "The profile after the drain."},
+                {"bytes_to_store_anew", &bytes_to_store_anew,
+                 "What must be stored in the new profile."},
+                {"disks_left", &disks_left, "How many disks stay. Absent while each node has one."},
+                {"warning", &warning, "What else survives less after the drain. Absent: nothing."}};
     }
 };
 using MemberRows = std::map<base::NodeId, proto::Node>;
@@ -133,8 +161,17 @@ struct Drain {
     std::optional<DrainQuestion> question{};
     std::string warning{};
     Fields fields() {
-        return {{"node", &node},         {"node_id", &node_id},         {"nodes_left", &nodes_left},
-                {"draining", &draining}, {"warning", &warning, kIfSet}, {"question", &question}};
+        return {
+            {"node", &node, "The name of the node."},
+            {"node_id", &node_id},
+            {"nodes_left", &nodes_left, "How many nodes stay."},
+            {"draining", &draining, "The node now gives its shards away."},
+            {"warning", &warning,
+             "How objects survive fewer hosts or zones without the node. It does not stop the "
+             "drain.",
+             kIfSet},
+            {"question", &question,
+             "If it is there, nothing was done. Send the request again with `agreed` to go on."}};
     }
 };
 // If the drain would change the profile and the request lacks `agreed`, nothing is done and the
@@ -145,7 +182,11 @@ struct Undrain {
     std::string node{};
     std::string node_id{};
     bool draining = false;
-    Fields fields() { return {{"node", &node}, {"node_id", &node_id}, {"draining", &draining}}; }
+    Fields fields() {
+        return {{"node", &node, "The name of the node."},
+                {"node_id", &node_id},
+                {"draining", &draining, "The node now gives its shards away."}};
+    }
 };
 runtime::Task<Result<Undrain>> undrain_node(ClusterCall* node, NodeRequest request);
 
@@ -155,34 +196,48 @@ struct WorkLeft {
     std::uint64_t blobs_left = 0;
     std::uint64_t bytes_left = 0;
     Fields fields() {
-        return {{"bytes_at_start", &bytes_at_start},
-                {"blobs_left", &blobs_left},
-                {"bytes_left", &bytes_left}};
+        return {{"bytes_at_start", &bytes_at_start, "What there was to do when it began."},
+                {"blobs_left", &blobs_left, "The blobs that are still to do."},
+                {"bytes_left", &bytes_left, "The bytes that are still to do."}};
     }
 };
 
 struct OptimizeRequest {
     static constexpr std::string_view kActions[] = {"start", "look", "stop"};
     std::string action{};
-    Fields fields() { return {Field("do", &action, kRequired).one_of(kActions)}; }
+    Fields fields() {
+        return {
+            Field("do", &action, "Begin the work, only see how far it is, or end it.", kRequired)
+                .one_of(kActions)};
+    }
 };
 struct Optimizing {
     bool running = false;
     std::optional<std::string> profile{};  // this and `left` are absent after a stop
     std::optional<WorkLeft> left{};
-    Fields fields() { return {{"running", &running}, {"profile", &profile}, flattened(&left)}; }
+    Fields fields() {
+        return {{"running", &running, "Objects are being stored anew."},
+                {"profile", &profile, "The profile that they get."},
+                flattened(&left)};
+    }
 };
 runtime::Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request);
 
 struct ProfileRequest {
     std::string profile{};  // "4+2" or "auto"
     Caller caller = nullptr;
-    Fields fields() { return {{"profile", &profile}}; }
+    Fields fields() {
+        return {{"profile", &profile, "Such as `4+2`, or `auto` to follow the number of disks."}};
+    }
 };
 struct NewProfile {
     ProfileInfo info{};
     bool chosen = false;  // false: the profile is chosen automatically
-    Fields fields() { return {flattened(&info), {"chosen", &chosen}}; }
+    Fields fields() {
+        return {
+            flattened(&info),
+            {"chosen", &chosen, "The operator chose it. False: it follows the number of disks."}};
+    }
 };
 runtime::Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request);
 

@@ -26,14 +26,22 @@ struct Rollback {
     bool holds = false;    // the bucket is held because of it
     std::optional<std::string> released{};
     Fields fields() {
-        return {{"time", &time, kOrNull}, {"to", &to, kOrNull}, {"node", &node},
-                {"source", &source},      {"holds", &holds},    {"released", &released, kOrNull}};
+        return {{"time", &time, "When the metadata went back.", kOrNull},
+                {"to", &to, "The time that it went back to.", kOrNull},
+                {"node", &node, "The node on which that was done."},
+                Field("source", &source, "Where the older metadata came from.")
+                    .values("backup|checkpoint|store"),
+                {"holds", &holds, "The bucket is held because of it."},
+                {"released", &released, "When the bucket was released.", kOrNull}};
     }
 };
 struct BucketHold {
     bool held = false;
     std::vector<Rollback> rollbacks{};
-    Fields fields() { return {{"held", &held}, {"rollbacks", &rollbacks}}; }
+    Fields fields() {
+        return {{"held", &held, "No version can be deleted, because the metadata went back."},
+                {"rollbacks", &rollbacks, "The times that the metadata went back."}};
+    }
 };
 struct BucketRequest {
     std::string bucket{};
@@ -55,17 +63,19 @@ struct LockedVersion {
     std::optional<std::string> legal_hold_since{};
     bool dated_ahead = false;  // its retention was set at a date still in the future
     Fields fields() {
-        return {{"key", &key},
+        return {{"key", &key, "The key of the object."},
                 {"version_id", &version_id},
-                {"latest", &latest},
-                {"size", &size},
-                {"locked", &locked},
-                {"mode", &mode},
-                {"retain_until", &retain_until, kOrNull},
-                {"retention_since", &retention_since, kOrNull},
-                {"legal_hold", &legal_hold},
-                {"legal_hold_since", &legal_hold_since, kOrNull},
-                {"dated_ahead", &dated_ahead}};
+                {"latest", &latest, "It is the current version of its key."},
+                {"size", &size, "The size of the version in bytes."},
+                {"locked", &locked, "It is locked now."},
+                Field("mode", &mode, "The mode of its retention. Empty: it has none.")
+                    .values("|GOVERNANCE|COMPLIANCE"),
+                {"retain_until", &retain_until, "When its retention ends.", kOrNull},
+                {"retention_since", &retention_since, "When its retention was set.", kOrNull},
+                {"legal_hold", &legal_hold, "It has a legal hold."},
+                {"legal_hold_since", &legal_hold_since, "When its legal hold was set.", kOrNull},
+                {"dated_ahead", &dated_ahead,
+                 "Its retention was set at a date that has not come yet, so a clock was wrong."}};
     }
 };
 // How one user bypassed governance mode.
@@ -78,20 +88,26 @@ struct Bypass {
     std::string last_version_id{};
     std::string last_action{};
     Fields fields() {
-        return {{"user", &user},
-                {"times", &times},
-                {"first", &first, kOrNull},
-                {"last", &last, kOrNull},
-                {"last_key", &last_key},
-                {"last_version_id", &last_version_id},
-                {"last_action", &last_action}};
+        return {{"user", &user, "Who has bypassed governance mode."},
+                {"times", &times, "How often."},
+                {"first", &first, "When it first happened.", kOrNull},
+                {"last", &last, "When it last happened.", kOrNull},
+                {"last_key", &last_key, "The key of the last such request."},
+                {"last_version_id", &last_version_id, "The version of the last such request."},
+                Field("last_action", &last_action, "What that request did.")
+                    .values("deleted the version|changed the retention")};
     }
 };
 // A position in the versions of a bucket.
 struct VersionCursor {
     std::string key{};
     std::string version{};
-    Fields fields() { return {{"key", &key, kRequired}, {"version", &version, kRequired}}; }
+    Fields fields() {
+        return {
+            {"key", &key, "The key at which the page ended. Send it back unchanged.", kRequired},
+            {"version", &version, "The version at which the page ended. Send it back unchanged.",
+             kRequired}};
+    }
 };
 struct RetentionRequest {
     std::optional<VersionCursor> after{};
@@ -107,11 +123,14 @@ struct RetentionPage {
     std::optional<std::string> default_cut_to{};
     std::optional<VersionCursor> next{};
     Fields fields() {
-        return {{"versions", &versions, kRequired, "the node's answer names no versions"},
-                {"bypasses", &bypasses},
-                flattened(&hold),
-                {"default_cut_to", &default_cut_to},
-                {"next", &next, kOrNull}};
+        return {
+            {"versions", &versions, "Versions that have or had a retention or a legal hold.",
+             kRequired, "the node's answer names no versions"},
+            {"bypasses", &bypasses, "Who has bypassed governance mode. Only on the last page."},
+            flattened(&hold),
+            {"default_cut_to", &default_cut_to,
+             "The `max-retention`, if it cuts the default of the bucket. Only on the last page."},
+            {"next", &next, kOrNull}};
     }
 };
 runtime::Task<Result<RetentionPage>> get_retention_report(Call* node, RetentionRequest request);
@@ -120,14 +139,18 @@ struct ReleaseRequest {
     std::uint32_t rollbacks = 0;  // how many the operator was shown
     std::string bucket{};
     Fields fields() {
-        return {{"rollbacks", &rollbacks, kRequired}, {"bucket", &bucket, kRequired}};
+        return {{"rollbacks", &rollbacks, "How many rollbacks GetBucketHold has shown to you.",
+                 kRequired},
+                {"bucket", &bucket, kRequired}};
     }
 };
 runtime::Task<Result<Nothing>> release_bucket(Call* node, ReleaseRequest request);
 
 struct TimeRequest {
     std::string time{};  // as the status shows it
-    Fields fields() { return {{"time", &time, kRequired}}; }
+    Fields fields() {
+        return {{"time", &time, "The time to accept, as the status shows it.", kRequired}};
+    }
 };
 runtime::Task<Result<Nothing>> accept_time(Call* node, TimeRequest request);
 
@@ -136,9 +159,11 @@ struct DatesReset {
     std::uint64_t seconds_ahead = 0;
     std::vector<std::string> lock_buckets{};
     Fields fields() {
-        return {{"seconds_back", &seconds_back},
-                {"seconds_ahead", &seconds_ahead},
-                {"lock_buckets", &lock_buckets}};
+        return {
+            {"seconds_back", &seconds_back, "How far dates were set back."},
+            {"seconds_ahead", &seconds_ahead, "How far they are still ahead of the clocks."},
+            {"lock_buckets", &lock_buckets,
+             "The buckets with object lock. Their retention reports mark what is dated ahead."}};
     }
 };
 // Changes nothing if dates are not ahead. Fails with `kConflict` if the clocks do not show `time`,

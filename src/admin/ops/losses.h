@@ -24,7 +24,7 @@ struct VersionName {
     std::string version_id{};  // as S3 writes it
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
-                {"key", &key, kRequired},
+                {"key", &key, "The key of the object.", kRequired},
                 {"version_id", &version_id, kRequired}};
     }
 };
@@ -32,7 +32,10 @@ struct VersionName {
 struct LossesRequest {
     std::optional<std::string> bucket{};  // absent: all
     std::string after{};                  // `next` of the page before
-    Fields fields() { return {{"bucket", &bucket}, {"after", &after, kOrNull}}; }
+    Fields fields() {
+        return {{"bucket", &bucket, "Only this bucket. Without it: all."},
+                {"after", &after, kOrNull}};
+    }
 };
 struct LossRecord {
     VersionName version{};
@@ -42,17 +45,19 @@ struct LossRecord {
     std::uint64_t bytes = 0;
     Fields fields() {
         return {flattened(&version),
-                {"action", &action},
-                {"time", &time},
-                {"parts", &parts},
-                {"bytes", &bytes}};
+                Field("action", &action, "What was done about the lost version.")
+                    .values("put back|loss accepted"),
+                {"time", &time, "When that was done."},
+                {"parts", &parts, "How many of its parts it concerned."},
+                {"bytes", &bytes, "The size of these parts."}};
     }
 };
 struct LossPage {
     std::vector<LossRecord> losses{};
     std::optional<std::string> next{};
     Fields fields() {
-        return {{"losses", &losses, kRequired, "the node's answer names no losses"},
+        return {{"losses", &losses, "The records of this page.", kRequired,
+                 "the node's answer names no losses"},
                 {"next", &next, kOrNull}};
     }
 };
@@ -60,7 +65,7 @@ runtime::Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest requ
 
 struct AcceptedLoss {
     std::string accepted{};  // the time at which it was accepted
-    Fields fields() { return {{"accepted", &accepted}}; }
+    Fields fields() { return {{"accepted", &accepted, "When the operator accepted the loss."}}; }
 };
 runtime::Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request);
 
@@ -74,9 +79,13 @@ struct PutBackStep {
     std::uint64_t parts = 0;
     std::uint64_t bytes = 0;
     Fields fields() {
-        return {{"session", &session}, {"done", &done},     {"checked", &checked},
-                {"offset", &offset},   {"length", &length}, {"parts", &parts},
-                {"bytes", &bytes}};
+        return {{"session", &session, "The number that BeginPutBack gives to this attempt."},
+                {"done", &done, "The version is back."},
+                {"checked", &checked, "The whole copy matches, and is being stored."},
+                {"offset", &offset, "Where in the copy the piece begins."},
+                {"length", &length, "The size of the piece that the node wants next. It may be 0."},
+                {"parts", &parts, "The parts that are back so far."},
+                {"bytes", &bytes, "The bytes that are back so far."}};
     }
 };
 
@@ -87,7 +96,9 @@ struct PutBackRequest {
     std::optional<std::string> sse_c_key{};  // in base64
     Fields fields() {
         return {
-            flattened(&version), {"size", &size, kRequired}, {"sse_c_key", &sse_c_key, kSecret}};
+            flattened(&version),
+            {"size", &size, "The size of the copy in bytes.", kRequired},
+            {"sse_c_key", &sse_c_key, "The customer's key of the version, in base64.", kSecret}};
     }
 };
 runtime::Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request);
@@ -97,7 +108,11 @@ struct PieceRequest {
     std::uint64_t session = 0;
     std::uint64_t offset = 0;
     std::string payload{};
-    Fields fields() { return {{"session", &session, kRequired}, {"offset", &offset, kRequired}}; }
+    Fields fields() {
+        return {
+            {"session", &session, "The number that BeginPutBack gives to this attempt.", kRequired},
+            {"offset", &offset, "Where in the copy the piece begins.", kRequired}};
+    }
 };
 runtime::Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request);
 

@@ -29,29 +29,39 @@ struct MasterKeyInfo {
     std::uint32_t locked_version = 0;  // the newest version that some node cannot open; 0: none
     std::uint64_t locked_objects = 0;  // that need any such version
     Fields fields() {
-        return {{"name", &name},
-                {"created", &created},
-                {"version", &version},
-                {"disabled", &disabled},
-                {"objects", &objects},
-                {"waiting", &waiting},
-                {"rotating", &rotating},
-                {"kept_by", &kept_by},
-                {"needs_old_master_key", &needs_old_master_key},
-                {"locked", &locked},
-                {"locked_version", &locked_version},
-                {"locked_objects", &locked_objects}};
+        return {{"name", &name, "The name of the master key. That of the cluster is empty."},
+                {"created", &created, "When it was made."},
+                {"version", &version, "Its newest version."},
+                {"disabled", &disabled, "It may not be used."},
+                {"objects", &objects,
+                 "The stored bodies that it encrypts. Each part of an upload is one; a copy adds "
+                 "none."},
+                {"waiting", &waiting, "Those that are still sealed under an older version."},
+                {"rotating", &rotating, "It is being replaced."},
+                {"kept_by", &kept_by,
+                 "What protects it: `cluster.secret`, or a key outside the cluster."},
+                {"needs_old_master_key", &needs_old_master_key,
+                 "A version of it opens only with the former outside key."},
+                {"locked", &locked, "Why some node cannot open `locked_version`. Empty: all can."},
+                {"locked_version", &locked_version,
+                 "The newest version that some node cannot open. 0: none."},
+                {"locked_objects", &locked_objects, "The stored bodies that need such a version."}};
     }
 };
 struct MasterKeyList {
     std::vector<MasterKeyInfo> keys{};
-    Fields fields() { return {{"keys", &keys, kRequired, "the node's answer names no keys"}}; }
+    Fields fields() {
+        return {{"keys", &keys, "All master keys.", kRequired, "the node's answer names no keys"}};
+    }
 };
 runtime::Task<Result<MasterKeyList>> list_master_keys(KeysCall* node, Nothing request);
 
 struct MasterKeyRequest {
     std::string name{};
-    Fields fields() { return {{"name", &name, kRequired}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the master key. That of the cluster is empty.",
+                 kRequired}};
+    }
 };
 runtime::Task<Result<Nothing>> create_master_key(KeysCall* node, MasterKeyRequest request);
 runtime::Task<Result<Nothing>> disable_master_key(KeysCall* node, MasterKeyRequest request);
@@ -60,7 +70,12 @@ runtime::Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyReques
 struct RotateKeyRequest {
     std::string name{};
     bool lost = false;  // give up the versions that cannot be decrypted
-    Fields fields() { return {{"name", &name, kRequired}, {"lost", &lost, kNeedsSocket}}; }
+    Fields fields() {
+        return {
+            {"name", &name, "The name of the master key. That of the cluster is empty.", kRequired},
+            {"lost", &lost, "Go on without the versions of the key that do not open.",
+             kNeedsSocket}};
+    }
 };
 runtime::Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request);
 

@@ -22,24 +22,33 @@ runtime::Task<Result<base::NodeId>> find_member(ClusterCall* node, std::string n
 
 struct NodeRequest {
     std::string node{};
-    Fields fields() { return {{"node", &node, kRequired}}; }
+    Fields fields() {
+        return {{"node", &node, "The name of the node, or its id in hex.", kRequired}};
+    }
 };
 
 struct TokenRequest {
     std::uint64_t ttl_ms = cluster::kDefaultTokenLifeMs;
-    Fields fields() { return {{"ttl_ms", &ttl_ms}}; }
+    Fields fields() { return {{"ttl_ms", &ttl_ms, "How long the token can be used."}}; }
 };
 struct JoinToken {
     std::string token{};
     std::string expires{};
-    Fields fields() { return {{"token", &token, kSecret}, {"expires", &expires}}; }
+    Fields fields() {
+        return {
+            {"token", &token, "The token for `hamster join`. It cannot be read again.", kSecret},
+            {"expires", &expires, "When the token ends."}};
+    }
 };
 runtime::Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest request);
 
 struct NextLevel {
     std::uint32_t level = 0;
     std::vector<std::string> waits_for{};
-    Fields fields() { return {{"level", &level}, {"waits_for", &waits_for}}; }
+    Fields fields() {
+        return {{"level", &level, "The number of the level."},
+                {"waits_for", &waits_for, "What keeps the cluster from it."}};
+    }
 };
 // The state of a rolling upgrade.
 struct Releases {
@@ -48,7 +57,10 @@ struct Releases {
     std::map<std::string, std::vector<std::string>>
         releases{};  // the names of the nodes that run each
     Fields fields() {
-        return {{"level", &level}, {"next_level", &next_level, kOrNull}, {"releases", &releases}};
+        return {{"level", &level, "The level of the cluster."},
+                {"next_level", &next_level,
+                 "The level that comes next. Null: no member knows a higher one.", kOrNull},
+                {"releases", &releases, "For each release, the nodes that run it."}};
     }
 };
 Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus& status);
@@ -58,7 +70,11 @@ struct StopRequest {
     std::optional<std::string> node{};
     std::optional<std::string> host{};
     std::optional<std::string> zone{};
-    Fields fields() { return {{"node", &node}, {"host", &host}, {"zone", &zone}}; }
+    Fields fields() {
+        return {{"node", &node, "The node to stop. Send exactly one of `node`, `host` and `zone`."},
+                {"host", &host, "The host whose nodes are to stop."},
+                {"zone", &zone, "The zone whose nodes are to stop."}};
+    }
 };
 struct StopVerdict {
     bool can_stop = false;
@@ -67,18 +83,18 @@ struct StopVerdict {
     std::optional<Releases> upgrade{};  // absent if the leader did not say
     std::string not_checked{};          // what a yes does not cover
     Fields fields() {
-        return {{"can_stop", &can_stop},
-                {"reason", &reason},
-                {"nodes", &nodes},
+        return {{"can_stop", &can_stop, "They can be stopped safely now."},
+                {"reason", &reason, "Why, or why not."},
+                {"nodes", &nodes, "The nodes that would stop. Empty if the leader did not say."},
                 flattened(&upgrade),
-                {"not_checked", &not_checked}};
+                {"not_checked", &not_checked, "What a yes does not cover."}};
     }
 };
 runtime::Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request);
 
 struct NewLeader {
     std::string leader{};
-    Fields fields() { return {{"leader", &leader}}; }
+    Fields fields() { return {{"leader", &leader, "The name of the leader."}}; }
 };
 // With an empty name, the leader chooses.
 runtime::Task<Result<NewLeader>> transfer_leadership(ClusterCall* node, NodeRequest request);
@@ -88,13 +104,18 @@ struct RemoveRequest {
     bool lost = false;  // give up the data that only this node has
     bool agreed = false;
     Fields fields() {
-        return {{"node", &node, kRequired}, {"lost", &lost, kNeedsSocket}, {"agreed", &agreed}};
+        return {{"node", &node, "The name of the node, or its id in hex.", kRequired},
+                {"lost", &lost, "Give up the data that only this node has.", kNeedsSocket},
+                {"agreed", &agreed, "Go on where the answer would else be a `question`."}};
     }
 };
 struct EmptyNodeRemoval {
     std::string removed{};
     std::string node_id{};
-    Fields fields() { return {{"removed", &removed}, {"node_id", &node_id}}; }
+    Fields fields() {
+        return {{"removed", &removed, "The name of the node that was removed."},
+                {"node_id", &node_id}};
+    }
 };
 // What would be lost, because it is complete only on the lost node. The operator must confirm it
 // with `agreed`.
@@ -102,7 +123,11 @@ struct LossQuestion {
     std::uint32_t slots = 0;
     std::uint64_t blobs = 0;
     std::optional<std::string> needed{};  // of a drained node: as in MemberStatus
-    Fields fields() { return {{"slots", &slots}, {"blobs", &blobs}, {"needed", &needed}}; }
+    Fields fields() {
+        return {{"slots", &slots, "Slots that are complete only on the lost node or disk."},
+                {"blobs", &blobs, "Blobs that only it holds."},
+                {"needed", &needed, "Why it is still needed, although it is drained."}};
+    }
 };
 // It has either `removed` or `question`. With a question, nothing has been done.
 struct LostNodeRemoval {
@@ -112,7 +137,11 @@ struct LostNodeRemoval {
     std::optional<LossQuestion> question{};
     Fields fields() {
         return {
-            {"node", &node}, {"node_id", &node_id}, {"removed", &removed}, {"question", &question}};
+            {"node", &node, "The name of the node."},
+            {"node_id", &node_id},
+            {"removed", &removed, "The name of the node that was removed."},
+            {"question", &question,
+             "If it is there, nothing was done. Send the request again with `agreed` to go on."}};
     }
 };
 // Has `lost` if the request had that flag, and `empty` otherwise.

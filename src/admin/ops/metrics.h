@@ -20,7 +20,10 @@ struct AskedNode {
     std::optional<std::string> silent{};  // why the node has not replied; absent if it has
     std::optional<double> uptime_seconds{};
     Fields fields() {
-        return {{"name", &name}, {"silent", &silent}, {"uptime_seconds", &uptime_seconds}};
+        return {{"name", &name, "The name of the node."},
+                {"silent", &silent,
+                 "Why the node has sent nothing. It is then missing from the totals."},
+                {"uptime_seconds", &uptime_seconds, "How long it has been running."}};
     }
 };
 
@@ -31,7 +34,11 @@ struct MetricValue {
     std::optional<double> sum{};
     std::optional<std::vector<std::uint64_t>> buckets{};  // as in base::Series
     Fields fields() {
-        return {{"value", &value}, {"count", &count}, {"sum", &sum}, {"buckets", &buckets}};
+        return {{"value", &value, "The value of a counter or gauge."},
+                {"count", &count, "How many durations a histogram has."},
+                {"sum", &sum, "The sum of these durations, in seconds."},
+                {"buckets", &buckets,
+                 "How many fell into each bucket, and last how many were longer. Not cumulative."}};
     }
 };
 
@@ -39,7 +46,11 @@ struct ClusterSeries {
     std::map<std::string, std::string> labels;
     std::optional<MetricValue> total;
     std::map<std::string, MetricValue> nodes;  // by name
-    Fields fields() { return {{"labels", &labels}, {"total", &total}, {"nodes", &nodes}}; }
+    Fields fields() {
+        return {{"labels", &labels, "The values of the labels, by name."},
+                {"total", &total, "The value for all nodes together."},
+                {"nodes", &nodes, "The value of each node, by name."}};
+    }
 };
 
 inline constexpr std::string_view kTotalIsSum = "sum";
@@ -54,11 +65,15 @@ struct ClusterMetric {
     std::string total;                  // how totals are formed: one of the three constants above
     std::vector<ClusterSeries> series;  // ordered by their labels
     Fields fields() {
-        return {{"name", &name},
-                {"type", &type},
-                {"help", &help},
-                {"total", &total},
-                {"series", &series}};
+        return {
+            {"name", &name, "The name of the metric."},
+            Field("type", &type, "Its type, as in Prometheus.").values("counter|gauge|histogram"),
+            {"help", &help, "What it measures."},
+            Field("total", &total,
+                  "Whether a total is the sum of all nodes, one node's value for the whole "
+                  "cluster, or absent.")
+                .values("sum|cluster|none"),
+            {"series", &series, "One series for each set of labels."}};
     }
 };
 
@@ -69,18 +84,24 @@ struct ClusterMetrics {
     std::vector<double> bucket_bounds_seconds;
     std::vector<ClusterMetric> metrics;  // ordered by name
     Fields fields() {
-        return {{"time", &time},
-                {"leader", &leader, kOrNull},
-                {"nodes", &nodes},
-                {"bucket_bounds_seconds", &bucket_bounds_seconds},
-                {"metrics", &metrics}};
+        return {{"time", &time, "When the metrics were gathered."},
+                {"leader", &leader, "The leader, if it is among the nodes that have answered.",
+                 kOrNull},
+                {"nodes", &nodes, "The nodes that were asked."},
+                {"bucket_bounds_seconds", &bucket_bounds_seconds,
+                 "The upper bounds of the buckets of every histogram."},
+                {"metrics", &metrics, "The metrics, by name."}};
     }
 };
 
 struct MetricsRequest {
     std::vector<std::string> names{};  // the metrics whose names contain one of these; none: all
     std::string node{};                // a name; empty: all members
-    Fields fields() { return {{"names", &names}, {"node", &node}}; }
+    Fields fields() {
+        return {
+            {"names", &names, "Only metrics whose names contain one of these texts. None: all."},
+            {"node", &node, "Ask only the member with this name. Empty: all."}};
+    }
 };
 runtime::Task<Result<ClusterMetrics>> get_metrics(MetricsCall* node, MetricsRequest request);
 
@@ -88,7 +109,12 @@ struct HistorySeries {
     std::string name;
     std::string help;
     std::vector<std::optional<double>> values;  // oldest first; null: no node knows
-    Fields fields() { return {{"name", &name}, {"help", &help}, {"values", &values}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the metric."},
+                {"help", &help, "What it measures."},
+                {"values", &values,
+                 "One value for each step, the oldest first. Null: no node knows it."}};
+    }
 };
 
 struct MetricsHistory {
@@ -97,17 +123,20 @@ struct MetricsHistory {
     std::vector<AskedNode> nodes;
     std::vector<HistorySeries> series;
     Fields fields() {
-        return {{"time", &time},
-                {"step_seconds", &step_seconds},
-                {"nodes", &nodes},
-                {"series", &series}};
+        return {{"time", &time, "The time of the last value."},
+                {"step_seconds", &step_seconds, "The time between two values."},
+                {"nodes", &nodes, "The nodes that were asked."},
+                {"series", &series, "The main series."}};
     }
 };
 
 struct HistoryRequest {
     std::uint64_t seconds = 86'400;  // how far back: a minute to a day
     std::string node{};              // a name; empty: all members
-    Fields fields() { return {{"seconds", &seconds}, {"node", &node}}; }
+    Fields fields() {
+        return {{"seconds", &seconds, "How far to look back: 60 to 86400."},
+                {"node", &node, "Ask only the member with this name. Empty: all."}};
+    }
 };
 runtime::Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node,
                                                           HistoryRequest request);

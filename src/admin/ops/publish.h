@@ -25,9 +25,16 @@ struct PublishRequest {
     std::optional<bool> single_page = {};
     Fields fields() {
         return {
-            {"bucket", &bucket, kRequired},      Field("do", &action, kRequired).one_of(kActions),
-            {"dry_run", &dry_run, kIfSet},       {"index", &index},
-            {"error_document", &error_document}, {"single_page", &single_page}};
+            {"bucket", &bucket, kRequired},
+            Field("do", &action, "Publish the bucket, take that back, or only see how it is.",
+                  kRequired)
+                .one_of(kActions),
+            {"dry_run", &dry_run, "Change nothing, and answer how it would be.", kIfSet},
+            {"index", &index, "The page of each folder. Not given: it stays, or is `index.html`."},
+            {"error_document", &error_document,
+             "The key of the page for what is missing. Empty: none. Not given: it stays."},
+            {"single_page", &single_page,
+             "The index is also the error document. Not given: it stays."}};
     }
 };
 
@@ -45,17 +52,22 @@ struct Publication {
     std::vector<std::string> changes;
     std::vector<std::string> notes;
     Fields fields() {
-        return {{"bucket", &bucket},
-                {"website", &is_website},
-                {"public", &is_public},
-                {"index", &index},
-                {"error_document", &error_document},
-                {"single_page", &single_page},
-                {"rules", &rules},
-                {"redirect_to", &redirect_to},
-                {"urls", &urls},
-                {"changes", &changes},
-                {"notes", &notes}};
+        return {
+            {"bucket", &bucket},
+            {"website", &is_website, "The bucket has the settings of a website."},
+            {"public", &is_public,
+             "The statement that lets everybody read all objects is in force. `notes` tell of "
+             "other public access."},
+            {"index", &index, "The page of each folder."},
+            {"error_document", &error_document,
+             "The key of the page for what is missing. Empty: none."},
+            {"single_page", &single_page, "The index is also the error document."},
+            {"rules", &rules, "The number of routing rules."},
+            {"redirect_to", &redirect_to, "Where all requests are sent. Empty: they are not."},
+            {"urls", &urls,
+             "Where the asked node serves the website. A proxy may have other addresses."},
+            {"changes", &changes, "One sentence for each change. Empty: there is nothing to do."},
+            {"notes", &notes, "Warnings, as sentences."}};
     }
 };
 

@@ -26,10 +26,13 @@ struct NodeReport {
     std::vector<JobStatus> jobs{};
     std::vector<std::string> log{};
     Fields fields() {
-        return {{"name", &name},     {"version", &version},
-                {"system", &system}, {"settings", &settings},
-                {"status", &status}, {"jobs", &jobs},
-                {"log", &log}};
+        return {{"name", &name, "The name of the node."},
+                {"version", &version, "The release that the node runs."},
+                {"system", &system, "Facts about the machine, by name."},
+                {"settings", &settings, "The settings of the node, without secrets."},
+                {"status", &status, "The status of the node."},
+                {"jobs", &jobs, "The background work of the node."},
+                {"log", &log, "Recent lines of its log."}};
     }
 };
 
@@ -42,9 +45,13 @@ struct BugReport {
     std::optional<ClusterMetrics> metrics{};
     std::optional<MetricsHistory> history{};
     Fields fields() {
-        return {{"time", &time},         {"missing", &missing}, {"status", &status},
-                {"settings", &settings}, {"nodes", &nodes},     {"metrics", &metrics},
-                {"history", &history}};
+        return {{"time", &time, "When the report was made."},
+                {"missing", &missing, "What is not in the report, and why."},
+                {"status", &status, "The status of the cluster."},
+                {"settings", &settings, "The settings of the cluster."},
+                {"nodes", &nodes, "What each node says of itself."},
+                {"metrics", &metrics, "The metrics now."},
+                {"history", &history, "The past values of the main series."}};
     }
 };
 runtime::Task<Result<BugReport>> get_report(WholeCall* node, Nothing request);

@@ -22,10 +22,11 @@ struct RotationProgress {
     std::uint64_t resealed = 0;  // secrets in the metadata that are sealed under the new one
     std::vector<std::string> waits_for{};
     Fields fields() {
-        return {{"what", &what},
-                {"in_use", &in_use},
-                {"resealed", &resealed},
-                {"waits_for", &waits_for}};
+        return {
+            Field("what", &what, "What is being replaced. Empty: nothing.").values("|secret|ca"),
+            {"in_use", &in_use, "The new one is in use."},
+            {"resealed", &resealed, "Secrets in the metadata that are sealed under the new one."},
+            {"waits_for", &waits_for, "What the rotation waits for."}};
     }
 };
 runtime::Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing request);

@@ -31,7 +31,10 @@ struct LongerDefaults {
     static constexpr std::size_t kMaxNames = 100;
     std::uint64_t count = 0;
     std::vector<std::string> buckets{};
-    Fields fields() { return {{"count", &count}, {"buckets", &buckets}}; }
+    Fields fields() {
+        return {{"count", &count, "How many such buckets there are."},
+                {"buckets", &buckets, "The names of the first 100 of them."}};
+    }
 };
 
 struct Settings {
@@ -46,16 +49,30 @@ struct Settings {
     std::string folders_as_buckets{};
     std::optional<LongerDefaults> longer_defaults{};
     Fields fields() {
-        return {{kOwnershipSetting, &ownership},
-                {kBlockSetting, &block_public_access},
-                {kRetentionSetting, &max_retention},
-                {kFeedSizeSetting, &feed_size},
-                {kFeedAgeSetting, &feed_age},
-                {kCorsSetting, &cors_origins},
-                {kPublicPoliciesSetting, &allow_public_policies},
-                {kFirstSlashSetting, &drop_first_slash},
-                {kFoldersSetting, &folders_as_buckets},
-                {"longer_default_retention", &longer_defaults}};
+        return {
+            Field(kOwnershipSetting, &ownership, "The object ownership of new buckets.")
+                .values("BucketOwnerEnforced|BucketOwnerPreferred|ObjectWriter"),
+            Field(kBlockSetting, &block_public_access,
+                  "Whether public access is blocked for all buckets.")
+                .values("on|off"),
+            {kRetentionSetting, &max_retention,
+             "The longest retention, such as `90d` or `10y`, or `off`."},
+            {kFeedSizeSetting, &feed_size, "How much the feed keeps, such as `256MiB`."},
+            {kFeedAgeSetting, &feed_age, "How long the feed keeps a record, such as `90d`."},
+            {kCorsSetting, &cors_origins,
+             "The origins whose pages may use buckets without CORS rules, with commas, or `off`."},
+            Field(kPublicPoliciesSetting, &allow_public_policies,
+                  "Whether new buckets accept a public policy.")
+                .values("on|off"),
+            Field(kFirstSlashSetting, &drop_first_slash,
+                  "Whether `/a` in a request means the key `a`.")
+                .values("on|off"),
+            Field(kFoldersSetting, &folders_as_buckets,
+                  "Whether empty folders in the data directory become buckets.")
+                .values("on|off"),
+            {"longer_default_retention", &longer_defaults,
+             "Buckets whose default is longer than `max-retention`. New versions get the limit "
+             "there."}};
     }
 };
 runtime::Task<Result<Settings>> get_settings(Call* node, Nothing request);
@@ -72,8 +89,11 @@ struct SettingRequest {
     bool agreed = false;
     Caller caller = nullptr;
     Fields fields() {
-        return {
-            Field("name", &name, kRequired).one_of(kNames), {"value", &value}, {"agreed", &agreed}};
+        return {Field("name", &name, "The setting to change.", kRequired).one_of(kNames),
+                {"value", &value, "Its new value, in the form that GetSettings shows."},
+                {"agreed", &agreed,
+                 "Records may leave the feed at once, or `max-retention` may cut the defaults of "
+                 "buckets."}};
     }
 };
 runtime::Task<Result<Settings>> set_setting(Call* node, SettingRequest request);

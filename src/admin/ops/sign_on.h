@@ -22,11 +22,14 @@ struct SignOnInfo {
     std::string scopes{};
     std::string label{};
     Fields fields() {
-        return {{"client_id", &client_id},
-                {"has_client_secret", &has_client_secret},
-                {"roles", &roles},
-                {"scopes", &scopes},
-                {"label", &label}};
+        return {{"client_id", &client_id,
+                 "The console's client at the provider. An empty one ends single sign-on."},
+                {"has_client_secret", &has_client_secret, "The client has a secret."},
+                {"roles", &roles,
+                 "The roles that people can get, in the order in which they are tried."},
+                {"scopes", &scopes,
+                 "The scopes to ask for, with spaces between them. Empty: the usual ones."},
+                {"label", &label, "The name on the sign-in page. Empty: the host."}};
     }
 };
 // Returns nullopt if the provider is not used for the console.
@@ -43,11 +46,15 @@ struct SignOnChange {
         return !client_id && !client_secret && !roles && !scopes && !label;
     }
     Fields fields() {
-        return {{"client_id", &client_id},
-                {"client_secret", &client_secret, kSecret},
-                {"roles", &roles},
-                {"scopes", &scopes},
-                {"label", &label}};
+        return {{"client_id", &client_id,
+                 "The console's client at the provider. An empty one ends single sign-on."},
+                {"client_secret", &client_secret,
+                 "The secret of this client. Empty: it is a public client.", kSecret},
+                {"roles", &roles,
+                 "The roles that people can get, in the order in which they are tried."},
+                {"scopes", &scopes,
+                 "The scopes to ask for, with spaces between them. Empty: the usual ones."},
+                {"label", &label, "The name on the sign-in page. Empty: the host."}};
     }
 };
 // Applies the change to `provider`. Returns notes for the operator, each sentence preceded by a
@@ -60,7 +67,12 @@ struct TokenRuleInfo {
     std::string policy_claim{};
     std::vector<std::string> policies{};
     Fields fields() {
-        return {{"audience", &audience}, {"policy_claim", &policy_claim}, {"policies", &policies}};
+        return {
+            {"audience", &audience,
+             "The rule is for its tokens. Empty: each audience, and the console's client."},
+            {"policy_claim", &policy_claim, "The claim that has the names of a token's policies."},
+            {"policies", &policies,
+             "In place of a claim: the names of the policies that every token gets."}};
     }
 };
 using TokenRules = std::optional<std::vector<TokenRuleInfo>>;

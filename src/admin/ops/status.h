@@ -28,8 +28,11 @@ struct Contradictions {
     std::optional<std::string> last{};
     std::string detail{};
     Fields fields() {
-        return {
-            {"count", &count}, {"recent", &recent}, {"last", &last, kOrNull}, {"detail", &detail}};
+        return {{"count", &count, "How many changes were refused."},
+                {"recent", &recent,
+                 "It raises an alarm. With a count of 0, the metadata cannot be read."},
+                {"last", &last, "When it last happened.", kOrNull},
+                {"detail", &detail, "What did not fit."}};
     }
 };
 
@@ -44,7 +47,10 @@ std::optional<std::string> recovered_to(const Backend& node);
 struct HeldBuckets {
     std::uint64_t count = 0;
     std::vector<std::string> first{};  // the names of the first ones
-    Fields fields() { return {{"count", &count}, {"first", &first}}; }
+    Fields fields() {
+        return {{"count", &count, "How many such buckets there are."},
+                {"first", &first, "The names of the first of them."}};
+    }
 };
 
 // One limit of a quota.
@@ -55,11 +61,12 @@ struct NearlyFullQuota {
     std::uint64_t used = 0;
     std::uint64_t limit = 0;
     Fields fields() {
-        return {{"of", &of},
-                {"name", &name},
-                {"resource", &resource},
-                {"used", &used},
-                {"limit", &limit}};
+        return {
+            Field("of", &of, "What has the quota.").values("bucket|user"),
+            {"name", &name, "The name of the bucket or user."},
+            Field("resource", &resource, "Which limit is nearly reached.").values("bytes|objects"),
+            {"used", &used, "How much of it is used."},
+            {"limit", &limit, "How much is allowed."}};
     }
 };
 
@@ -68,14 +75,22 @@ struct NearlyFullQuota {
 struct CopyStatus {
     bool isolated = false;
     std::vector<std::string> held_back{};  // what it would send, for people
-    Fields fields() { return {{"isolated", &isolated}, {"held_back", &held_back}}; }
+    Fields fields() {
+        return {{"isolated", &isolated, "The node was started with `-isolated`."},
+                {"held_back", &held_back,
+                 "What it would send or delete if it were the real store, for people."}};
+    }
 };
 
 // A receiver of replicas has recently seen two senders that claim to be the same cluster.
 struct SecondSender {
     bool is_this_store = false;  // this store was refused; if false, it is the receiver
     std::string peer{};          // the receiver, or the id of the sending cluster
-    Fields fields() { return {{"is_this_store", &is_this_store}, {"peer", &peer}}; }
+    Fields fields() {
+        return {{"is_this_store", &is_this_store,
+                 "This store is the sender that was refused. False: it is the receiver."},
+                {"peer", &peer, "The receiver, or the id of the sending cluster."}};
+    }
 };
 
 // A diverged copy of the metadata that a member has found (admin/ops/history.h).
@@ -83,7 +98,12 @@ struct HistoryNotice {
     std::string node{};
     std::string path{};
     std::string summary{};  // empty: it is being compared
-    Fields fields() { return {{"node", &node}, {"path", &path}, {"summary", &summary}}; }
+    Fields fields() {
+        return {{"node", &node, "The node that has found it."},
+                {"path", &path, "Where it lies on that node."},
+                {"summary", &summary,
+                 "What it has of its own, for people. Empty: it is being compared."}};
+    }
 };
 
 struct NodeStatus {
@@ -139,54 +159,76 @@ struct NodeStatus {
     std::optional<ImportGlance> running_import{};
     std::uint64_t failed_import = 0;  // its number; only for the alarms, so not among the fields
     Fields fields() {
-        return {{"cluster_id", &cluster_id},
-                {"node_id", &node_id},
-                {"node", &node},
-                {"version", &version},
-                {"level", &level},
-                {"state", &state},
-                {"ready", &ready},
-                {"not_ready", &not_ready},
-                {"uptime_seconds", &uptime_seconds},
-                {"buckets", &buckets},
-                {"objects", &objects},
-                {"object_bytes", &object_bytes},
-                {"stored_bytes", &stored_bytes},
-                {"disk_bytes", &disk_bytes},
-                {"disk_free_bytes", &disk_free_bytes},
-                {"disk_total_bytes", &disk_total_bytes},
-                {"full", &full},
-                {"garbage_blobs", &garbage_blobs},
-                {"garbage_bytes", &garbage_bytes},
-                {"corrupt_slices", &corrupt_slices},
-                {"scrub_passes", &scrub_passes},
-                {"scrub_percent", &scrub_percent},
-                {"disks_since_scrub", &disks_since_scrub},
-                {"scrub_damaged_files", &scrub_damaged_files},
-                {"scrub_failure", &scrub_failure},
-                {"scrub_damaged_shards", &scrub_damaged_shards},
-                {"repair_damaged_shards", &repair_damaged_shards},
-                {"shards_beyond_repair", &shards_beyond_repair},
-                {"contradictions", &contradictions},
-                {"recovered_to", &recovered_to, kOrNull},
-                {"time", &time},
-                {"encrypts_all", &encrypts_all},
-                {"lock_seconds_behind", &lock_seconds_behind},
-                {"dates_seconds_ahead", &dates_seconds_ahead},
-                {"restores", &restores},
-                {"held_buckets", &held_buckets},
-                {"nearly_full_quotas", &nearly_full_quotas},
-                {"metadata_backup", &metadata_backup, kOrNull},
-                {"feed", &feed, kOrNull},
-                {"s3", &s3},
-                {"admin", &admin},
-                {"site", &site, kOrNull},
-                {"copy", &copy, kOrNull},
-                {"second_senders", &second_senders},
-                {"second_histories", &second_histories},
-                {"targets", &targets},
-                {"links", &links},
-                {"running_import", &running_import, kOrNull}};
+        return {
+            {"cluster_id", &cluster_id, "The id of the cluster, in hex."},
+            {"node_id", &node_id},
+            {"node", &node, "The name of the node."},
+            {"version", &version, "The release that the node runs."},
+            {"level", &level, "The level of the cluster, as this node knows it."},
+            Field("state", &state, "Whether the process starts, serves, or is about to stop.")
+                .values("starting|serving|draining"),
+            {"ready", &ready, "Clients get answers at this node."},
+            {"not_ready", &not_ready, "Why clients get no answers here. Empty: they do."},
+            {"uptime_seconds", &uptime_seconds, "How long the node has been running."},
+            {"buckets", &buckets, "The number of buckets in the cluster."},
+            {"objects", &objects, "The number of objects in the cluster."},
+            {"object_bytes", &object_bytes, "The size of what the buckets hold."},
+            {"stored_bytes", &stored_bytes, "The size of the shards that are in use on this node."},
+            {"disk_bytes", &disk_bytes, "The space that this node's segments take."},
+            {"disk_free_bytes", &disk_free_bytes, "The free space on the node's disk."},
+            {"disk_total_bytes", &disk_total_bytes, "The size of the node's disk."},
+            {"full", &full, "The node refuses writes for lack of space."},
+            {"garbage_blobs", &garbage_blobs,
+             "Blobs that wait to be collected, by the last count."},
+            {"garbage_bytes", &garbage_bytes, "The size of the blobs that wait to be collected."},
+            {"corrupt_slices", &corrupt_slices, "Slices that the node has found damaged."},
+            {"scrub_passes", &scrub_passes, "Scrubs that the node has finished since its start."},
+            {"scrub_percent", &scrub_percent, "How far the current scrub is."},
+            {"disks_since_scrub", &disks_since_scrub,
+             "Disks that came into use after the last scrub ended. It may not have read them."},
+            {"scrub_damaged_files", &scrub_damaged_files,
+             "Damaged files of the metadata that scrubs have found since the start."},
+            {"scrub_failure", &scrub_failure,
+             "Why the last scrub of the metadata has not left it intact. Empty if it has."},
+            {"scrub_damaged_shards", &scrub_damaged_shards,
+             "Damaged shards that scrubs have found since the start."},
+            {"repair_damaged_shards", &repair_damaged_shards,
+             "Damaged shards that repair has not looked at yet."},
+            {"shards_beyond_repair", &shards_beyond_repair,
+             "Shards of this node that cannot be restored."},
+            {"contradictions", &contradictions,
+             "Changes that were refused because rows of the metadata do not fit each other."},
+            {"recovered_to", &recovered_to,
+             "The time that a recovery went back to, while unknown shards are still kept.",
+             kOrNull},
+            {"time", &time, "The time now, by the clocks of the cluster."},
+            {"encrypts_all", &encrypts_all, "All new objects are encrypted."},
+            {"lock_seconds_behind", &lock_seconds_behind,
+             "Time that has passed by the clocks, but does not count for locks."},
+            {"dates_seconds_ahead", &dates_seconds_ahead,
+             "How far the dates of new objects are ahead of the clocks."},
+            {"restores", &restores, "The restores that are running."},
+            {"held_buckets", &held_buckets,
+             "The buckets that wait for `hamster retention release`."},
+            {"nearly_full_quotas", &nearly_full_quotas,
+             "The fullest of the quotas that are nearly used up."},
+            {"metadata_backup", &metadata_backup,
+             "The newest backup of the metadata. Null: none is known.", kOrNull},
+            {"feed", &feed, "What the feed holds. Null: the level of the cluster has no feed.",
+             kOrNull},
+            {"s3", &s3, "The address at which the node serves S3."},
+            {"admin", &admin, "The admin address of this node."},
+            {"site", &site, "Both sites. Null: this cluster is not paired.", kOrNull},
+            {"copy", &copy, "Null, unless this node runs from a copy of a data directory.",
+             kOrNull},
+            {"second_senders", &second_senders,
+             "Receivers of replicas that have met two senders with one cluster id."},
+            {"second_histories", &second_histories,
+             "Metadata that members have found beside the metadata in use."},
+            {"targets", &targets, "How far the webhooks and the audit export are."},
+            {"links", &links, "The links of replication, the worst first. At most 100."},
+            {"running_import", &running_import, "The import that is running. Null: none is.",
+             kOrNull}};
     }
 };
 // With `kOnlyForAlarms`, the buckets are read only if some may be held, so their counts may be
@@ -199,13 +241,20 @@ struct Status {
     NodeStatus here{};
     std::optional<ClusterStatus> cluster{};
     std::optional<Assessment> assessment{};  // releases before 0.8.0 send none
-    Fields fields() { return {flattened(&assessment), flattened(&here), {"cluster", &cluster}}; }
+    Fields fields() {
+        return {flattened(&assessment),
+                flattened(&here),
+                {"cluster", &cluster, "The members and the layout, as the leader sees them."}};
+    }
 };
 runtime::Task<Result<Status>> get_status(WholeCall* call, Nothing request);
 
 struct Scrub {
     std::uint64_t scrub_passes = 0;  // the value that the status will show when this scrub is over
-    Fields fields() { return {{"scrub_passes", &scrub_passes}}; }
+    Fields fields() {
+        return {
+            {"scrub_passes", &scrub_passes, "What the status will say when this scrub is over."}};
+    }
 };
 runtime::Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing request);
 

@@ -19,9 +19,11 @@ struct ObjectCursor {
     std::string key{};
     std::string version{};
     Fields fields() {
-        return {{"bucket", &bucket, kRequired},
-                {"key", &key, kRequired},
-                {"version", &version, kRequired}};
+        return {
+            {"bucket", &bucket, kRequired},
+            {"key", &key, "The key at which the page ended. Send it back unchanged.", kRequired},
+            {"version", &version, "The version at which the page ended. Send it back unchanged.",
+             kRequired}};
     }
 };
 
@@ -29,7 +31,11 @@ struct UnsafeRequest {
     bool at_risk = false;
     bool lost = false;  // all that cannot be read
     std::optional<ObjectCursor> after{};
-    Fields fields() { return {{"at_risk", &at_risk}, {"lost", &lost}, {"after", &after}}; }
+    Fields fields() {
+        return {{"at_risk", &at_risk, "List the versions that are at risk."},
+                {"lost", &lost, "List the versions that cannot be read."},
+                {"after", &after}};
+    }
 };
 struct UnsafeObject {
     std::string bucket{};
@@ -40,16 +46,22 @@ struct UnsafeObject {
     std::string state{};                    // at-risk, unavailable, no-key or lost
     std::optional<std::string> accepted{};  // when the operator accepted the loss
     Fields fields() {
-        return {{"bucket", &bucket},    {"key", &key},   {"version_id", &version_id},
-                {"latest", &latest},    {"size", &size}, {"state", &state},
-                {"accepted", &accepted}};
+        return {{"bucket", &bucket},
+                {"key", &key, "The key of the object."},
+                {"version_id", &version_id},
+                {"latest", &latest, "It is the current version of its key."},
+                {"size", &size, "The size of the version in bytes."},
+                Field("state", &state, "What is wrong with the version.")
+                    .values("at-risk|unavailable|no-key|lost"),
+                {"accepted", &accepted, "When the operator accepted the loss."}};
     }
 };
 struct UnsafePage {
     std::vector<UnsafeObject> objects{};
     std::optional<ObjectCursor> next{};
     Fields fields() {
-        return {{"objects", &objects, kRequired, "the node's answer names no objects"},
+        return {{"objects", &objects, "The versions of this page.", kRequired,
+                 "the node's answer names no objects"},
                 {"next", &next, kOrNull}};
     }
 };

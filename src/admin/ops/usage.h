@@ -21,10 +21,15 @@ struct QuotaLimits {
     std::optional<std::uint64_t> requests_per_second{};
     std::optional<std::uint64_t> bytes_per_second{};
     Fields fields() {
-        return {{"bytes", &bytes, kOrNull},
-                {"objects", &objects, kOrNull},
-                {"requests_per_second", &requests_per_second, kOrNull},
-                {"bytes_per_second", &bytes_per_second, kOrNull}};
+        return {
+            {"bytes", &bytes, "The most bytes. Null: no limit; in a request, no change.", kOrNull},
+            {"objects", &objects,
+             "The most versions, without delete markers. Null: no limit; in a request, no change.",
+             kOrNull},
+            {"requests_per_second", &requests_per_second,
+             "The highest rate of requests. Null: no limit; in a request, no change.", kOrNull},
+            {"bytes_per_second", &bytes_per_second,
+             "The highest rate of bytes. Null: no limit; in a request, no change.", kOrNull}};
     }
 };
 
@@ -44,11 +49,18 @@ struct UsageRow {
     bool counted = false;
     std::optional<QuotaLimits> quota{};
     Fields fields() {
-        return {
-            {"name", &name},       {"owner", &owner},         {"buckets", &buckets},
-            {"objects", &objects}, {"versions", &versions},   {"delete_markers", &delete_markers},
-            {"uploads", &uploads}, {"bytes", &bytes},         {"locked_bytes", &locked_bytes},
-            {"counted", &counted}, {"quota", &quota, kOrNull}};
+        return {{"name", &name, "The name of the bucket or owner."},
+                {"owner", &owner, "The owner of this bucket."},
+                {"buckets", &buckets, "How many buckets this owner has."},
+                {"objects", &objects, "The current objects."},
+                {"versions", &versions, "All versions, without delete markers."},
+                {"delete_markers", &delete_markers, "The number of delete markers."},
+                {"uploads", &uploads, "Multipart uploads that are not completed."},
+                {"bytes", &bytes, "The size of what it holds, without parity."},
+                {"locked_bytes", &locked_bytes, "The size of the versions with a lock."},
+                {"counted", &counted,
+                 "False: older data is still being counted, so the numbers are not exact."},
+                {"quota", &quota, "Its limits. Null: it has none.", kOrNull}};
     }
 };
 
@@ -64,10 +76,12 @@ struct CompressedUsage {
     std::uint64_t stored_bytes = 0;
     std::uint64_t saved_bytes = 0;
     Fields fields() {
-        return {{"bodies", &bodies},
-                {"plain_bytes", &plain_bytes},
-                {"stored_bytes", &stored_bytes},
-                {"saved_bytes", &saved_bytes}};
+        return {
+            {"bodies", &bodies,
+             "The objects and parts that are stored compressed. Copies that share one count once."},
+            {"plain_bytes", &plain_bytes, "Their size, as clients see it."},
+            {"stored_bytes", &stored_bytes, "What is stored of them, without parity."},
+            {"saved_bytes", &saved_bytes, "The difference."}};
     }
 };
 
@@ -77,17 +91,25 @@ struct UsagePage {
     std::optional<std::string> next{};
     std::optional<CompressedUsage> compressed{};
     Fields fields() {
-        return {{"state", &state},
-                {"rows", &rows},
+        return {Field("state", &state, "How far the data from before level 8 is counted.")
+                    .values("waiting|counting|counted"),
+                {"rows", &rows, "One row for each bucket or owner."},
                 {"next", &next, kOrNull},
-                {"compressed", &compressed}};
+                {"compressed", &compressed,
+                 "Of the whole cluster, on the first page of all buckets. Absent while the node "
+                 "counts."}};
     }
 };
 struct UsageRequest {
     std::optional<std::string> bucket{};  // only this one
     std::optional<std::string> owner{};   // only this one, or its buckets
     std::optional<std::string> after{};
-    Fields fields() { return {{"bucket", &bucket}, {"owner", &owner}, {"after", &after}}; }
+    Fields fields() {
+        return {{"bucket", &bucket,
+                 "Only this bucket. Not with `owner`, and not for the list of owners."},
+                {"owner", &owner, "Only this owner, or its buckets."},
+                {"after", &after}};
+    }
 };
 // In name order.
 runtime::Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request);
@@ -101,17 +123,19 @@ struct QuotaInfo {
     std::uint64_t used_bytes = 0;
     std::uint64_t used_objects = 0;
     Fields fields() {
-        return {{"of", &of},
-                {"name", &name},
+        return {Field("of", &of, "What has the quota.").values("bucket|user"),
+                {"name", &name, "The name of the bucket or user."},
                 flattened(&limits),
-                {"used_bytes", &used_bytes},
-                {"used_objects", &used_objects}};
+                {"used_bytes", &used_bytes, "The bytes that count against the quota."},
+                {"used_objects", &used_objects, "The versions that count against the quota."}};
     }
 };
 struct QuotaPage {
     std::vector<QuotaInfo> quotas{};
     std::optional<std::string> next{};
-    Fields fields() { return {{"quotas", &quotas}, {"next", &next, kOrNull}}; }
+    Fields fields() {
+        return {{"quotas", &quotas, "The quotas of this page."}, {"next", &next, kOrNull}};
+    }
 };
 struct QuotaPageRequest {
     std::optional<std::string> after{};
@@ -124,7 +148,8 @@ struct QuotaHolder {
     std::string of{};
     std::string name{};
     Fields fields() {
-        return {Field("of", &of, kRequired).one_of(kKinds), {"name", &name, kRequired}};
+        return {Field("of", &of, "What has the quota.", kRequired).one_of(kKinds),
+                {"name", &name, "The name of the bucket or user.", kRequired}};
     }
 };
 std::span<const std::string_view> names_of_limits();
@@ -136,7 +161,7 @@ struct QuotaChange {
     std::vector<std::string> remove{};  // names of limits
     Fields fields() {
         return {flattened(&holder), flattened(&set),
-                Field("remove", &remove).one_of(names_of_limits())};
+                Field("remove", &remove, "The limits to take away.").one_of(names_of_limits())};
     }
 };
 // Both return the quota as it is afterwards.

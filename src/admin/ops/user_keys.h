@@ -20,8 +20,13 @@ struct KeyUseInfo {
     std::optional<std::string> none_since{};
     bool never = false;
     Fields fields() {
-        return {
-            {"last", &last}, {"service", &service}, {"none_since", &none_since}, {"never", &never}};
+        return {{"last", &last, "When it was last used. This can be 15 minutes behind."},
+                Field("service", &service, "What it was used for then.")
+                    .values("s3|iam|sts|admin|console"),
+                {"none_since", &none_since,
+                 "It has not been used here since then, and no earlier use is known."},
+                {"never", &never,
+                 "It has not been used since it was made. False if that is not known."}};
     }
 };
 KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& record);
@@ -37,25 +42,38 @@ struct UserKey {
     KeyUseInfo use{};
     std::optional<std::string> made_by{};
     Fields fields() {
-        return {{"access_key_id", &access_key_id},
-                {"key_name", &key_name},
-                {"user", &user},
-                {"created", &created},
-                {"inactive", &inactive},
-                {"expires", &expires},
-                {"policy", &policy},
-                {"use", &use},
-                {"made_by", &made_by}};
+        return {{"access_key_id", &access_key_id, "The id of the key pair."},
+                {"key_name", &key_name,
+                 "What the key is for, in up to 64 characters. Empty: it has no name."},
+                {"user", &user, "The name of its user."},
+                {"created", &created, "When the key was made."},
+                {"inactive", &inactive, "The key is switched off."},
+                {"expires", &expires,
+                 "When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never."},
+                {"policy", &policy,
+                 "A policy, as JSON inside a string. The key may do only what both it and its user "
+                 "allow."},
+                {"use", &use, "What this cluster knows of its use."},
+                {"made_by", &made_by,
+                 "The key with which it was made, or given its secret. Absent for a command on a "
+                 "node, and below level 20."}};
     }
 };
 struct UserKeyList {
     std::vector<UserKey> keys{};  // by user, the oldest first
-    Fields fields() { return {{"keys", &keys}}; }
+    Fields fields() {
+        return {{"keys", &keys, "The lasting keys, by user, the oldest first. Not those of root."}};
+    }
 };
 struct UserKeysRequest {
     std::optional<std::string> user{};
     std::optional<std::string> made_by{};
-    Fields fields() { return {{"user", &user}, {"made_by", &made_by}}; }
+    Fields fields() {
+        return {{"user", &user, "Only the keys of this user."},
+                {"made_by", &made_by,
+                 "Only the keys that were made with this one, directly or through others. It may "
+                 "be deleted."}};
+    }
 };
 // Returns the keys that iam::keys_made_by() finds, in the form of a listing.
 runtime::Task<Result<std::vector<UserKey>>> keys_made_by(Call* node, std::set<std::string> makers);
@@ -65,7 +83,9 @@ struct KeyRenaming {
     std::string access_key_id{};
     std::string key_name{};  // empty: none
     Fields fields() {
-        return {{"access_key_id", &access_key_id, kRequired}, {"key_name", &key_name, kRequired}};
+        return {{"access_key_id", &access_key_id, "The id of the key pair.", kRequired},
+                {"key_name", &key_name,
+                 "What the key is for, in up to 64 characters. Empty: it has no name.", kRequired}};
     }
 };
 runtime::Task<Result<Nothing>> rename_key(Call* node, KeyRenaming request);

@@ -22,7 +22,12 @@ struct KeyLimitsInfo {
     std::optional<std::string> expires{};
     std::optional<std::string> policy{};
     Fields fields() {
-        return {{"inactive", &inactive}, {"expires", &expires}, {"policy", &policy}};
+        return {{"inactive", &inactive, "The key is switched off."},
+                {"expires", &expires,
+                 "When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never."},
+                {"policy", &policy,
+                 "A policy, as JSON inside a string. The key may do only what both it and its user "
+                 "allow."}};
     }
 };
 struct UserInfo {
@@ -34,17 +39,17 @@ struct UserInfo {
     std::map<std::string, KeyLimitsInfo>
         key_limits{};  // by access key id, for the keys that have any
     Fields fields() {
-        return {{"name", &name},
-                {"user_id", &user_id},
-                {"disabled", &disabled},
-                {"created", &created},
-                {"access_key_ids", &access_key_ids},
-                {"key_limits", &key_limits}};
+        return {{"name", &name, "The name of the user."},
+                {"user_id", &user_id, "It tells users apart who had the same name."},
+                {"disabled", &disabled, "The user's requests are refused."},
+                {"created", &created, "When the user was made."},
+                {"access_key_ids", &access_key_ids, "The ids of the user's key pairs."},
+                {"key_limits", &key_limits, "By access key id, for the keys that have any limit."}};
     }
 };
 struct UserList {
     std::vector<UserInfo> users{};  // in the order of their names
-    Fields fields() { return {{"users", &users}}; }
+    Fields fields() { return {{"users", &users, "All users but root, by name."}}; }
 };
 runtime::Task<Result<UserList>> list_users(UsersCall* node, Nothing request);
 
@@ -52,7 +57,7 @@ runtime::Task<Result<UserList>> list_users(UsersCall* node, Nothing request);
 struct UserRequest {
     std::string name{};
     Caller caller = nullptr;
-    Fields fields() { return {{"name", &name, kRequired}}; }
+    Fields fields() { return {{"name", &name, "The name of the user.", kRequired}}; }
 };
 struct NewKeyPair {
     std::string name{};  // of the user
@@ -60,10 +65,13 @@ struct NewKeyPair {
     std::string secret_access_key{};
     std::optional<std::string> warning{};
     Fields fields() {
-        return {{"name", &name},
-                {"access_key_id", &access_key_id},
-                {"secret_access_key", &secret_access_key, kSecret},
-                {"warning", &warning}};
+        return {{"name", &name, "The name of the user."},
+                {"access_key_id", &access_key_id, "The id of the key pair."},
+                {"secret_access_key", &secret_access_key,
+                 "The secret of the key pair. It cannot be read again.", kSecret},
+                {"warning", &warning,
+                 "Policies give access to an earlier user of this name, which the new one does not "
+                 "get."}};
     }
 };
 runtime::Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request);
@@ -73,10 +81,10 @@ struct MadeKey {
     std::string key_name{};
     std::string created{};
     Fields fields() {
-        return {{"access_key_id", &access_key_id},
-                {"user", &user},
-                {"key_name", &key_name},
-                {"created", &created}};
+        return {{"access_key_id", &access_key_id, "The id of the key pair."},
+                {"user", &user, "The name of its user."},
+                {"key_name", &key_name, "What the key is for. Empty: it has no name."},
+                {"created", &created, "When the key was made."}};
     }
 };
 // The keys that were created with the keys that an operation has disabled or deleted. Whoever held
@@ -85,7 +93,10 @@ struct EndedKeys {
     std::optional<std::vector<MadeKey>> made_keys{};
     std::optional<std::vector<MadeKey>> deleted_made_keys{};
     Fields fields() {
-        return {{"made_keys", &made_keys}, {"deleted_made_keys", &deleted_made_keys}};
+        return {{"made_keys", &made_keys,
+                 "The keys that were made with those that have ended. They stay."},
+                {"deleted_made_keys", &deleted_made_keys,
+                 "The keys that were made with it, and are deleted too."}};
     }
 };
 runtime::Task<Result<EndedKeys>> disable_user(UsersCall* node, UserRequest request);
@@ -94,8 +105,11 @@ struct EnabledUser {
     bool keeps_sessions_ended = false;
     bool refuses_signature_v2 = false;
     Fields fields() {
-        return {{"keeps_sessions_ended", &keeps_sessions_ended},
-                {"refuses_signature_v2", &refuses_signature_v2}};
+        return {
+            {"keeps_sessions_ended", &keeps_sessions_ended,
+             "Sessions, temporary keys and links from before stay ended. From level 14 on."},
+            {"refuses_signature_v2", &refuses_signature_v2,
+             "This node refuses links with signature version 2, whose age it can only estimate."}};
     }
 };
 runtime::Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest request);
@@ -109,10 +123,14 @@ struct KeyRequest {
     std::optional<std::string> key_name{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"name", &name, kRequired},
-                {"expires", &expires},
-                {"key_name", &key_name},
-                {"policy", &policy}};
+        return {{"name", &name, "The name of the user.", kRequired},
+                {"expires", &expires,
+                 "When the key ends: `2030-01-31` or `2030-01-31T12:00:00Z`. Without it: never."},
+                {"key_name", &key_name,
+                 "What the key is for, in up to 64 characters. Empty: it has no name."},
+                {"policy", &policy,
+                 "A policy, as JSON inside a string. The key may do only what both it and its user "
+                 "allow."}};
     }
 };
 runtime::Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request);
@@ -121,7 +139,9 @@ runtime::Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest
 
 struct RevokeRequest {
     std::string access_key_id{};
-    Fields fields() { return {{"access_key_id", &access_key_id, kRequired}}; }
+    Fields fields() {
+        return {{"access_key_id", &access_key_id, "The id of the key pair.", kRequired}};
+    }
 };
 runtime::Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest request);
 // Also revokes the keys that were created with this key, which may itself be deleted already. It

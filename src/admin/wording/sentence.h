@@ -26,7 +26,14 @@ struct Phrase {
     std::string kind{};
     std::string text{};
     std::optional<bool> is_detail{};  // the sentence is true without it
-    Fields fields() { return {{"kind", &kind}, {"text", &text}, {"is_detail", &is_detail}}; }
+    Fields fields() {
+        return {Field("kind", &kind,
+                      "How to show this piece of a sentence. `words` are Hamster's own, `time` is "
+                      "ISO 8601, `keys` a number of keys. Anything else is text of users.")
+                    .values("words|name|quoted|object|time|keys"),
+                {"text", &text, "The piece itself."},
+                {"is_detail", &is_detail, "The sentence is true without this piece."}};
+    }
 };
 using Sentence = std::vector<Phrase>;
 

@@ -18,6 +18,7 @@ struct ImportCounter {
     enum class Weight : std::uint8_t { kPlain, kWarning, kFault };
 
     std::string_view name;        // in the schema and in JSON
+    const char* description;      // for the OpenAPI document
     std::string_view label = {};  // of its line in the report; empty if it is part of a main figure
     // It counts the findings of this kind that are about a version.
     std::optional<proto::Finding::Kind> finding = {};

@@ -26,14 +26,24 @@ namespace hamster::admin {
 struct DeclaredThing {
     std::string kind{};
     std::string name{};
-    Fields fields() { return {{"kind", &kind}, {"name", &name}}; }
+    Fields fields() {
+        return {Field("kind", &kind, "What it is.")
+                    .values("settings|master-key|webhook|remote|policy|group|user|role|provider|"
+                            "bucket|key"),
+                {"name", &name, "Its name, or the id of the key. Empty for the settings."}};
+    }
     [[nodiscard]] std::string text() const { return name.empty() ? kind : kind + " " + name; }
 };
 struct AppliedChange {
     DeclaredThing thing{};
     bool is_new = false;
     std::vector<std::string> lines{};
-    Fields fields() { return {flattened(&thing), {"is_new", &is_new}, {"lines", &lines, kSecret}}; }
+    Fields fields() {
+        return {flattened(&thing),
+                {"is_new", &is_new, "It was not there before."},
+                {"lines", &lines,
+                 "The difference, for people: lines of YAML with - or + before them.", kSecret}};
+    }
 };
 // The fields marked `kSecret` here are not secret, only too long for a log line.
 struct AppliedDeclaration {
@@ -41,7 +51,10 @@ struct AppliedDeclaration {
     std::vector<DeclaredThing> not_named{};
     std::vector<std::string> warnings{};
     Fields fields() {
-        return {{"changes", &changes}, {"not_named", &not_named, kSecret}, {"warnings", &warnings}};
+        return {{"changes", &changes,
+                 "What has changed, in this order. Empty: the store matches the declaration."},
+                {"not_named", &not_named, "What the store has besides. It stays.", kSecret},
+                {"warnings", &warnings, "What may not work as it was meant, for people."}};
     }
 };
 
@@ -56,11 +69,15 @@ struct ApplyRequest {
     bool force = false;
     Caller caller = nullptr;
     Fields fields() {
-        return {{"text", &text, kRequired | kSecret},
-                {"secrets", &secrets, kSecret},
-                {"source", &source},
-                {"dry_run", &dry_run},
-                {"force", &force}};
+        return {{"text", &text, "The declaration, in YAML.", kRequired | kSecret},
+                {"secrets", &secrets,
+                 "What its references stand for, by `env:NAME` or `file:PATH`. The node reads none "
+                 "itself.",
+                 kSecret},
+                {"source", &source,
+                 "What messages and the audit log call it, such as the name of its file."},
+                {"dry_run", &dry_run, "Only say what would change."},
+                {"force", &force, "Agree to rules by which stored data can be deleted."}};
     }
 };
 runtime::Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest request);

@@ -18,7 +18,11 @@ struct DeclarationQuestion {
 struct ExportedDeclaration {
     std::string text{};
     std::vector<std::string> warnings{};
-    Fields fields() { return {{"text", &text}, {"warnings", &warnings, kIfSet}}; }
+    Fields fields() {
+        return {{"text", &text, "The file, in YAML. Each secret is the name of a variable."},
+                {"warnings", &warnings,
+                 "What the file leaves out, and why a new store would refuse it.", kIfSet}};
+    }
 };
 runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
                                                               DeclarationQuestion request);

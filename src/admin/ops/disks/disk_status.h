@@ -59,38 +59,51 @@ struct DiskStatus {
     }
     [[nodiscard]] bool is_empty() const { return state == "drained" || state == "rebuilt"; }
     Fields fields() {
-        return {{"disk", &disk},
-                {"disk_id", &disk_id},
-                {"path", &path},
-                {"device", &device},
-                {"serial", &serial},
-                {"model", &model},
-                {"rotational", &rotational},
-                Field("health", &health).one_of(kHealths),
-                {"reason", &reason},
-                Field("state", &state).one_of(kStates),
-                {"out_seconds", &out_seconds},
-                {"waits_for", &waits_for},
-                {"capacity_bytes", &capacity_bytes},
-                {"unused_bytes", &unused_bytes},
-                {"stored_bytes", &stored_bytes, kOrNull},
-                {"free_bytes", &free_bytes, kOrNull},
-                {"total_bytes", &total_bytes, kOrNull},
-                {"full", &full},
-                {"slots", &slots},
-                {"slots_owed", &slots_owed},
-                {"blobs", &blobs},
-                {"shards_to_come", &shards_to_come},
-                {"bytes_to_come", &bytes_to_come},
-                {"beyond_repair", &beyond_repair},
-                {"scrub_percent", &scrub_percent},
-                {"replaces", &replaces},
-                {"replaced_by", &replaced_by},
-                {"same_device_as", &same_device_as},
-                {"mirror", &mirror},
-                {"has_store", &has_store},
-                {"read_only", &read_only},
-                {"unnamed", &unnamed}};
+        return {
+            {"disk", &disk,
+             "The name of the disk, such as `n1/d3`. A node never uses a number twice."},
+            {"disk_id", &disk_id, "The id of the disk, in hex."},
+            {"path", &path, "Its directory, as seen last. Empty: not known."},
+            {"device", &device, "Such as `/dev/sdc`, as seen last. Empty: not known."},
+            {"serial", &serial, "The serial number of the device. Empty: not known."},
+            {"model", &model, "The model of the device. Empty: not known."},
+            {"rotational", &rotational, "The kernel takes it for a hard disk."},
+            Field("health", &health,
+                  "How the device is. With `hangs`, `failed` and `missing` it is down.")
+                .one_of(kHealths),
+            {"reason", &reason, "Why its health is not `ok`."},
+            Field("state", &state,
+                  "Its part in the layout. `dead`: it is given up, but its shards have no other "
+                  "place yet. `drained` and `rebuilt`: it can be removed.")
+                .one_of(kStates),
+            {"out_seconds", &out_seconds, "How long it has been down."},
+            {"waits_for", &waits_for,
+             "Why it is not rebuilt, used or emptied yet. Empty: no reason."},
+            {"capacity_bytes", &capacity_bytes, "The size with which the layout counts it."},
+            {"unused_bytes", &unused_bytes, "What stays empty on it when other disks are full."},
+            {"stored_bytes", &stored_bytes, "The size of the shards on it.", kOrNull},
+            {"free_bytes", &free_bytes, "The free space of its file system.", kOrNull},
+            {"total_bytes", &total_bytes, "The size of its file system.", kOrNull},
+            {"full", &full, "It takes no new shards for lack of space."},
+            {"slots", &slots, "Its slots in the layout."},
+            {"slots_owed", &slots_owed,
+             "Slots that have moved away from it, but are not copied yet."},
+            {"blobs", &blobs, "Blobs that only this disk holds."},
+            {"shards_to_come", &shards_to_come,
+             "Shards that are still to be copied to it, or restored on it."},
+            {"bytes_to_come", &bytes_to_come, "The size of these shards."},
+            {"beyond_repair", &beyond_repair,
+             "Shards that it should have, and that cannot be restored."},
+            {"scrub_percent", &scrub_percent, "How far its scrub is."},
+            {"replaces", &replaces, "The disk whose place it takes."},
+            {"replaced_by", &replaced_by, "The disk that takes its place."},
+            {"same_device_as", &same_device_as, "The disks that fail together with it."},
+            {"mirror", &mirror, "It has a current copy of the node's metadata."},
+            {"has_store", &has_store, "The metadata store lies on it."},
+            {"read_only", &read_only,
+             "It counts as failed because it takes no writes, but its shards are read."},
+            {"unnamed", &unnamed,
+             "The settings of its node do not name its path. The node remembers it all the same."}};
     }
 };
 
@@ -106,15 +119,18 @@ struct MirrorStatus {
     std::string fast_dir_trouble{};
     std::map<std::string, std::string> unused_paths{};  // with the reasons
     Fields fields() {
-        return {{"wanted", &wanted},
-                {"current", &current},
-                {"survives", &survives},
-                {"starts_without", &starts_without},
-                {"trouble", &trouble},
-                {"wants_own_devices", &wants_own_devices},
-                {"fast_dir", &fast_dir},
-                {"fast_dir_trouble", &fast_dir_trouble},
-                {"unused_paths", &unused_paths}};
+        return {{"wanted", &wanted, "On how many disks the node wants its metadata."},
+                {"current", &current, "On how many it is."},
+                {"survives", &survives, "So many more devices may fail, and the metadata is kept."},
+                {"starts_without", &starts_without,
+                 "So many more may fail, and the node still starts by itself."},
+                {"trouble", &trouble, "Why there are fewer copies than wanted."},
+                {"wants_own_devices", &wants_own_devices,
+                 "The node was not given -same-device, so disks on one device raise an alarm."},
+                {"fast_dir", &fast_dir, "The fast directory. Empty: there is none."},
+                {"fast_dir_trouble", &fast_dir_trouble, "Why it is not used. Empty: it is."},
+                {"unused_paths", &unused_paths,
+                 "The paths in its settings that are no disks of the node, each with the reason."}};
     }
 };
 

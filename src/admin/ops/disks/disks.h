@@ -20,7 +20,11 @@ namespace hamster::admin {
 
 struct DisksRequest {
     std::string node{};
-    Fields fields() { return {{"node", &node}}; }
+    Fields fields() {
+        return {{"node", &node,
+                 "The name of a node. Empty: all nodes for ListDisks, the one that is asked for "
+                 "ListFreePaths."}};
+    }
 };
 
 struct NodeDisks {
@@ -30,11 +34,14 @@ struct NodeDisks {
     std::vector<DiskStatus> disks{};
     std::optional<MirrorStatus> mirrors{};
     Fields fields() {
-        return {{"node", &node},
-                {"host", &host},
-                {"up", &up},
-                {"disks", &disks},
-                {"mirrors", &mirrors, kOrNull}};
+        return {
+            {"node", &node, "The name of the node."},
+            {"host", &host, "The machine on which it runs."},
+            {"up", &up, "The leader hears from it."},
+            {"disks", &disks, "Its disks, ordered by their numbers."},
+            {"mirrors", &mirrors,
+             "The copies of its metadata on its own disks. Null: it has one directory, or is down.",
+             kOrNull}};
     }
 };
 struct DiskList {
@@ -42,7 +49,12 @@ struct DiskList {
     std::optional<LayoutStatus> layout{};
     std::string incomplete{};  // why only the local node is listed, without layout data
     Fields fields() {
-        return {{"nodes", &nodes}, {"layout", &layout, kOrNull}, {"incomplete", &incomplete}};
+        return {{"nodes", &nodes, "The nodes with their disks."},
+                {"layout", &layout, "How objects are spread over the disks. Null without a leader.",
+                 kOrNull},
+                {"incomplete", &incomplete,
+                 "Why only the node that was asked is listed, without its slots. Empty: all is "
+                 "known."}};
     }
 };
 // Here an empty `node` means all.
@@ -56,17 +68,20 @@ struct FreePath {
     std::string model{};
     std::uint64_t total_bytes = 0;
     Fields fields() {
-        return {{"path", &path},
-                {"device", &device},
-                {"serial", &serial},
-                {"model", &model},
-                {"total_bytes", &total_bytes}};
+        return {{"path", &path, "Its directory, as seen last. Empty: not known."},
+                {"device", &device, "Such as `/dev/sdc`, as seen last. Empty: not known."},
+                {"serial", &serial, "The serial number of the device. Empty: not known."},
+                {"model", &model, "The model of the device. Empty: not known."},
+                {"total_bytes", &total_bytes, "The size of its file system."}};
     }
 };
 struct FreePaths {
     std::string node{};
     std::vector<FreePath> paths{};
-    Fields fields() { return {{"node", &node}, {"paths", &paths}}; }
+    Fields fields() {
+        return {{"node", &node, "The name of the node."},
+                {"paths", &paths, "The empty directories that can become its disks."}};
+    }
 };
 runtime::Task<Result<FreePaths>> list_free_paths(DiskCall* node, DisksRequest request);
 
@@ -76,9 +91,16 @@ struct AddDiskRequest {
     bool same_device = false;
     Caller caller = nullptr;
     Fields fields() {
-        return {{"node", &node},
-                {"path", &path, kRequired},
-                {"same_device", &same_device, kNeedsSocket}};
+        return {
+            {"node", &node,
+             "The node of the disk. Empty: the one in its name, or else the one that is asked."},
+            {"path", &path,
+             "One of the paths of ListFreePaths. Only the control socket of that node may name "
+             "another directory. For a replacement, empty means where the old disk was.",
+             kRequired},
+            {"same_device", &same_device,
+             "Take the directory although it is on the device of another disk, or of the system.",
+             kNeedsSocket}};
     }
 };
 struct AddedDisk {
@@ -91,9 +113,17 @@ struct AddedDisk {
     std::string replaces{};
     bool unnamed = false;  // the node's command line does not name the path
     Fields fields() {
-        return {{"disk", &disk},         {"disk_id", &disk_id}, {"path", &path},
-                {"device", &device},     {"serial", &serial},   {"capacity_bytes", &capacity_bytes},
-                {"replaces", &replaces}, {"unnamed", &unnamed}};
+        return {
+            {"disk", &disk,
+             "The name of the disk, such as `n1/d3`. A node never uses a number twice."},
+            {"disk_id", &disk_id, "The id of the disk, in hex."},
+            {"path", &path, "Its directory, as seen last. Empty: not known."},
+            {"device", &device, "Such as `/dev/sdc`, as seen last. Empty: not known."},
+            {"serial", &serial, "The serial number of the device. Empty: not known."},
+            {"capacity_bytes", &capacity_bytes, "The size with which the layout counts it."},
+            {"replaces", &replaces, "The disk whose place it takes."},
+            {"unnamed", &unnamed,
+             "The settings of its node do not name its path. The node remembers it all the same."}};
     }
 };
 // Only the control socket of the disk's own node may name an arbitrary path; see free_paths.h.
@@ -106,10 +136,16 @@ struct ReplaceDiskRequest {
     bool same_device = false;
     Caller caller = nullptr;
     Fields fields() {
-        return {{"node", &node},
-                {"disk", &disk, kRequired},
-                {"path", &path},
-                {"same_device", &same_device, kNeedsSocket}};
+        return {
+            {"node", &node,
+             "The node of the disk. Empty: the one in its name, or else the one that is asked."},
+            {"disk", &disk, "Such as `n1/d3` or `d3`; or its path, or its id in hex.", kRequired},
+            {"path", &path,
+             "One of the paths of ListFreePaths. Only the control socket of that node may name "
+             "another directory. For a replacement, empty means where the old disk was."},
+            {"same_device", &same_device,
+             "Take the directory although it is on the device of another disk, or of the system.",
+             kNeedsSocket}};
     }
 };
 // The old disk is removed automatically once it is empty.
@@ -119,7 +155,13 @@ struct DrainDiskRequest {
     std::string node{};
     std::string disk{};
     bool agreed = false;
-    Fields fields() { return {{"node", &node}, {"disk", &disk, kRequired}, {"agreed", &agreed}}; }
+    Fields fields() {
+        return {
+            {"node", &node,
+             "The node of the disk. Empty: the one in its name, or else the one that is asked."},
+            {"disk", &disk, "Such as `n1/d3` or `d3`; or its path, or its id in hex.", kRequired},
+            {"agreed", &agreed, "Go on where the answer would else be a `question`."}};
+    }
 };
 struct DiskDrain {
     std::string disk{};
@@ -127,10 +169,13 @@ struct DiskDrain {
     bool draining = false;
     std::optional<DrainQuestion> question{};  // if set, nothing was done; repeat with `agreed`
     Fields fields() {
-        return {{"disk", &disk},
-                {"disk_id", &disk_id},
-                {"draining", &draining},
-                {"question", &question}};
+        return {
+            {"disk", &disk,
+             "The name of the disk, such as `n1/d3`. A node never uses a number twice."},
+            {"disk_id", &disk_id, "The id of the disk, in hex."},
+            {"draining", &draining, "The disk now gives its shards away."},
+            {"question", &question,
+             "If it is there, nothing was done. Send the request again with `agreed` to go on."}};
     }
 };
 runtime::Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request);
@@ -138,7 +183,12 @@ runtime::Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest req
 struct DiskRequest {
     std::string node{};
     std::string disk{};
-    Fields fields() { return {{"node", &node}, {"disk", &disk, kRequired}}; }
+    Fields fields() {
+        return {
+            {"node", &node,
+             "The node of the disk. Empty: the one in its name, or else the one that is asked."},
+            {"disk", &disk, "Such as `n1/d3` or `d3`; or its path, or its id in hex.", kRequired}};
+    }
 };
 runtime::Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest request);
 
@@ -148,10 +198,12 @@ struct RemoveDiskRequest {
     bool lost = false;  // give up the data that only this disk has
     bool agreed = false;
     Fields fields() {
-        return {{"node", &node},
-                {"disk", &disk, kRequired},
-                {"lost", &lost, kNeedsSocket},
-                {"agreed", &agreed}};
+        return {
+            {"node", &node,
+             "The node of the disk. Empty: the one in its name, or else the one that is asked."},
+            {"disk", &disk, "Such as `n1/d3` or `d3`; or its path, or its id in hex.", kRequired},
+            {"lost", &lost, "Give up the data that only this disk has.", kNeedsSocket},
+            {"agreed", &agreed, "Go on where the answer would else be a `question`."}};
     }
 };
 struct DiskRemoval {
@@ -161,24 +213,34 @@ struct DiskRemoval {
     bool removed = false;
     std::optional<LossQuestion> question{};  // if set, nothing was done; repeat with `agreed`
     Fields fields() {
-        return {{"disk", &disk},
-                {"disk_id", &disk_id},
-                {"path", &path},
-                {"removed", &removed},
-                {"question", &question}};
+        return {
+            {"disk", &disk,
+             "The name of the disk, such as `n1/d3`. A node never uses a number twice."},
+            {"disk_id", &disk_id, "The id of the disk, in hex."},
+            {"path", &path, "Its directory, as seen last. Empty: not known."},
+            {"removed", &removed, "The disk was removed."},
+            {"question", &question,
+             "If it is there, nothing was done. Send the request again with `agreed` to go on."}};
     }
 };
 runtime::Task<Result<DiskRemoval>> remove_disk(DiskCall* node, RemoveDiskRequest request);
 
 struct AcceptDiskRequest {
     std::string disk{};  // empty: the only one of this node
-    Fields fields() { return {{"disk", &disk, kIfSet}}; }
+    Fields fields() {
+        return {{"disk", &disk, "Such as `n1/d3` or `d3`; or its path, or its id in hex.", kIfSet}};
+    }
 };
 struct AcceptedDisk {
     std::string node{};
     std::string was_degraded{};  // why; empty: it was not
     std::optional<std::string> disk{};
-    Fields fields() { return {{"node", &node}, {"was_degraded", &was_degraded}, {"disk", &disk}}; }
+    Fields fields() {
+        return {
+            {"node", &node, "The name of the node."},
+            {"was_degraded", &was_degraded, "Why its disk counted as dying. Empty: it did not."},
+            {"disk", &disk, "The name of the disk. Absent if its node has only one."}};
+    }
 };
 // Overrules the node's verdict that a disk is dying or has failed.
 runtime::Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request);

@@ -38,27 +38,33 @@ struct AuditExportState {
     std::string locked_for{};  // the lock of the test file, such as "COMPLIANCE 7y"
     std::vector<std::string> warnings{};
     Fields fields() {
-        return {{"on", &is_on},
-                {"bucket", &bucket},
-                {"prefix", &prefix},
-                {"url", &url},
-                {"region", &region},
-                {"access_key_id", &access_key_id},
-                {"virtual_hosted", &is_virtual_hosted},
-                {"has_ca", &has_ca},
-                {"retain", &retain},
-                {"mode", &mode},
-                {"public_key", &public_key},
-                {"exported_to", &exported_to},
-                {"exported_at", &exported_at, kOrNull},
-                {"waiting", &waiting},
-                {"waiting_since", &waiting_since, kOrNull},
-                {"lost", &lost},
-                {"error", &error},
-                {"failing_since", &failing_since, kOrNull},
-                {"stream_error", &stream_error},
-                {"locked_for", &locked_for},
-                {"warnings", &warnings}};
+        return {
+            {"on", &is_on,
+             "The export is running. If not, the other fields name its last destination."},
+            {"bucket", &bucket, "The locked bucket that gets the files."},
+            {"prefix", &prefix, "The folder of the files."},
+            {"url", &url, "The store that has the bucket. Empty: this cluster."},
+            {"region", &region, "The region of the other store. Empty: it is asked."},
+            {"access_key_id", &access_key_id, "The id of the key pair for the other store."},
+            {"virtual_hosted", &is_virtual_hosted, "Name the bucket in the host, not in the path."},
+            {"has_ca", &has_ca, "It has its own certificates to trust."},
+            {"retain", &retain,
+             "How long a file is locked, such as `90d` or `7y`. Empty: the default of the bucket."},
+            Field("mode", &mode, "The mode that goes with `retain`; COMPLIANCE unless it is given.")
+                .values("|COMPLIANCE|GOVERNANCE"),
+            {"public_key", &public_key, "The key with which the files can be verified."},
+            {"exported_to", &exported_to, "The sequence of the last record that has arrived."},
+            {"exported_at", &exported_at, "When that record arrived.", kOrNull},
+            {"waiting", &waiting, "Records that are not exported yet."},
+            {"waiting_since", &waiting_since, "The time of the oldest of them.", kOrNull},
+            {"lost", &lost, "Records that left the feed while they waited."},
+            {"error", &error, "Why the export fails. Empty: it works."},
+            {"failing_since", &failing_since, "Since when it fails.", kOrNull},
+            {"stream_error", &stream_error,
+             "Why the records of the node that was asked do not arrive."},
+            {"locked_for", &locked_for,
+             "After a change: the lock of the test file, such as `COMPLIANCE 7y`."},
+            {"warnings", &warnings, "After a change: what you should know about the destination."}};
     }
 };
 runtime::Task<Result<AuditExportState>> get_audit_export(FeedCall* node, Nothing request);
@@ -80,17 +86,24 @@ struct AuditExportRequest {
     bool is_virtual_hosted = false;
     bool keep_ca = false;  // without `ca`, the stored one stays
     Fields fields() {
-        return {{"bucket", &bucket, kRequired},
-                {"prefix", &prefix},
-                {"retain", &retain},
-                Field("mode", &mode, kAnyCase).one_of(kModes),
-                {"url", &url, kDocument},
-                {"access_key_id", &access_key_id, kDocument},
-                {"secret_access_key", &secret_access_key, kSecret},
-                {"region", &region},
-                {"ca", &ca, kSecret},  // the file may hold its key too
-                {"virtual_hosted", &is_virtual_hosted},
-                {"keep_ca", &keep_ca, kIfSet}};
+        return {
+            {"bucket", &bucket, "The locked bucket that gets the files.", kRequired},
+            {"prefix", &prefix, "The folder of the files."},
+            {"retain", &retain,
+             "How long a file is locked, such as `90d` or `7y`. Empty: the default of the bucket."},
+            Field("mode", &mode, "The mode that goes with `retain`; COMPLIANCE unless it is given.",
+                  kAnyCase)
+                .one_of(kModes),
+            {"url", &url, "The store that has the bucket. Empty: this cluster.", kDocument},
+            {"access_key_id", &access_key_id, "The id of the key pair for the other store.",
+             kDocument},
+            {"secret_access_key", &secret_access_key,
+             "Its secret. Empty keeps the old one, if `url` and `access_key_id` stay.", kSecret},
+            {"region", &region, "The region of the other store. Empty: it is asked."},
+            {"ca", &ca, "The certificates to trust there, in PEM. Empty: those of the system.",
+             kSecret},  // the file may hold its key too
+            {"virtual_hosted", &is_virtual_hosted, "Name the bucket in the host, not in the path."},
+            {"keep_ca", &keep_ca, "Without `ca`, the stored one stays.", kIfSet}};
     }
 };
 // Validates the request as far as that is possible without a node. No I/O.

@@ -17,14 +17,22 @@ struct AuditReadsRequest {
     std::string bucket;
     std::string action;
     Fields fields() {
-        return {{"bucket", &bucket, kRequired}, Field("do", &action, kRequired).one_of(kActions)};
+        return {{"bucket", &bucket, kRequired},
+                Field("do", &action, "Switch the recording on or off, or only see how it is.",
+                      kRequired)
+                    .one_of(kActions)};
     }
 };
 struct AuditReads {
     std::string bucket;
     bool on = false;
     bool has_export = false;  // without one, nothing is recorded
-    Fields fields() { return {{"bucket", &bucket}, {"on", &on}, {"has_export", &has_export}}; }
+    Fields fields() {
+        return {{"bucket", &bucket},
+                {"on", &on, "The bucket asks for a record of each read."},
+                {"has_export", &has_export,
+                 "There is an audit export. Without one, nothing is recorded."}};
+    }
 };
 runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest request);
 

@@ -64,39 +64,47 @@ struct AuditRecord {
     Text origin_version{};  // the id that clients see, if it is not `version_id`
     std::string chain{};
     Fields fields() {
-        return {{"sequence", &sequence},
-                {"time", &time},
-                {"kind", &kind},
-                {"cause", &cause},
-                {"operation", &operation},
-                {"via", &via},
-                {"user", &user},
-                {"user_id", &user_id},
-                {"access_key", &access_key},
-                {"client", &client},
-                {"request_id", &request_id},
-                {"bucket", &bucket},
-                {"key", &key},
-                {"version_id", &version_id},
-                {"bucket_id", &bucket_id},
-                {"size", &size},
-                {"etag", &etag},
-                {"retention", &retention},
-                {"retain_until", &retain_until},
-                {"legal_hold", &legal_hold},
-                {"made", &made},
-                {"replaced", &replaced},
-                {"bypassed_governance", &bypassed_governance},
-                {"restored_version_id", &restored_version_id},
-                {"subject", &subject},
-                {"value", &value},
-                {"is_removed", &is_removed},
-                {"proxy", &proxy},
-                {"details", &details},
-                {"error", &error},
-                {"count", &count},
-                {"origin_version", &origin_version},
-                {"chain", &chain}};
+        return {
+            {"sequence", &sequence, "Its place in the feed."},
+            {"time", &time, "When it happened, by the clocks of the cluster."},
+            {"kind", &kind, "What happened: one of the `kinds` of SearchAudit that is no group."},
+            {"cause", &cause, "Why it happened: one of the values of `cause` in SearchAudit."},
+            {"operation", &operation, "The name of the request."},
+            {"via", &via, "The API or entrance through which it came."},
+            {"user", &user, "Who asked, by the name of that time."},
+            {"user_id", &user_id, "It tells users apart who had the same name."},
+            {"access_key", &access_key, "The key that asked."},
+            {"client", &client, "The address of the client."},
+            {"request_id", &request_id, "The id that the client was told."},
+            {"bucket", &bucket},
+            {"key", &key, "The key of the object."},
+            {"version_id", &version_id},
+            {"bucket_id", &bucket_id, "A bucket that is made again has another id."},
+            {"size", &size, "The size of the version in bytes."},
+            {"etag", &etag, "The ETag of the version."},
+            {"retention", &retention,
+             "The mode of its retention: after the change, or before it went."},
+            {"retain_until", &retain_until, "When this retention ends."},
+            {"legal_hold", &legal_hold, "Its legal hold: after the change, or before it went."},
+            {"made", &made,
+             "When the version was made, if an earlier change or another store made it."},
+            {"replaced", &replaced,
+             "The version `null`, made at this time, has gone for this one."},
+            {"bypassed_governance", &bypassed_governance,
+             "The change got past a lock in governance mode."},
+            {"restored_version_id", &restored_version_id,
+             "The version that a restore has brought back."},
+            {"subject", &subject,
+             "Which setting, user, key, policy, node or lifecycle rule it is about."},
+            {"value", &value, "What the subject is now."},
+            {"is_removed", &is_removed, "The subject has gone."},
+            {"proxy", &proxy, "The address of the trusted proxy in between."},
+            {"details", &details, "What was asked for, without secrets: JSON inside a string."},
+            {"error", &error, "Why a request was refused."},
+            {"count", &count, "The keys that a restore has changed."},
+            {"origin_version", &origin_version,
+             "The id that clients see, if it is not `version_id`."},
+            {"chain", &chain, "A hash of this record and all before it."}};
     }
 };
 
@@ -111,14 +119,15 @@ struct FeedExtent {
     std::uint64_t max_bytes = 0;
     std::uint64_t max_age_seconds = 0;
     Fields fields() {
-        return {{"records", &records},
-                {"first_sequence", &first_sequence},
-                {"last_sequence", &last_sequence},
-                {"oldest", &oldest, kOrNull},
-                {"has_dropped", &has_dropped},
-                {"bytes", &bytes},
-                {"max_bytes", &max_bytes},
-                {"max_age_seconds", &max_age_seconds}};
+        return {
+            {"records", &records, "How many records the feed holds."},
+            {"first_sequence", &first_sequence, "That of the oldest record. 0: the feed is empty."},
+            {"last_sequence", &last_sequence, "That of the newest record. 0: the feed is empty."},
+            {"oldest", &oldest, "The time of the oldest record.", kOrNull},
+            {"has_dropped", &has_dropped, "There were older records."},
+            {"bytes", &bytes, "The size of the records."},
+            {"max_bytes", &max_bytes, "The setting `feed-size`."},
+            {"max_age_seconds", &max_age_seconds, "The setting `feed-age`."}};
     }
 };
 // Needs only a few reads. Fails as needs_feed() does.
@@ -138,8 +147,16 @@ struct EventsRequest {
     bool report_breaks = false;
     Fields fields() {
         return {
-            {"from", &from},   {"from_now", &from_now},         {"bucket", &bucket},
-            {"limit", &limit}, {"wait_seconds", &wait_seconds}, {"report_breaks", &report_breaks}};
+            {"from", &from,
+             "The first sequence that is wanted: the `next` of the last answer. 0: the oldest "
+             "record."},
+            {"from_now", &from_now, "Only what happens after this request, in place of `from`."},
+            {"bucket", &bucket, "Only records of this bucket. Empty: all."},
+            {"limit", &limit, "The most records in the answer, which never has more than 1000."},
+            {"wait_seconds", &wait_seconds,
+             "How long to wait if there is no record yet. The node waits 20 at most."},
+            {"report_breaks", &report_breaks,
+             "Answer a break with the field `break`, not with status 409."}};
     }
 };
 // Why a reader cannot simply continue from its position, for example because records were dropped.
@@ -150,10 +167,12 @@ struct FeedBreak {
     std::optional<std::uint64_t> undone_from{};
     std::string message{};
     Fields fields() {
-        return {{"reason", &reason},
-                {"missed", &missed},
-                {"undone_from", &undone_from},
-                {"message", &message}};
+        return {
+            Field("reason", &reason, "What has happened.").values("gap|recovered|ahead|unreadable"),
+            {"missed", &missed, "How many records you do not get."},
+            {"undone_from", &undone_from,
+             "After a recovery: the changes from this sequence on were undone."},
+            {"message", &message, "The reason and what to do, for people."}};
     }
 };
 struct Events {
@@ -163,11 +182,13 @@ struct Events {
     std::optional<FeedBreak> broken{};    // if set, there are no records, and `next` is past it
     std::optional<bool> bucket_exists{};  // if the request names one
     Fields fields() {
-        return {{"records", &records},
-                {"next", &next},
-                {"more", &more},
-                {"break", &broken},
-                {"bucket_exists", &bucket_exists}};
+        return {{"records", &records, "The records, the oldest first."},
+                {"next", &next, "The `from` of the next request."},
+                {"more", &more, "There are further records already."},
+                {"break", &broken,
+                 "Why you cannot simply go on. There are no records then, and `next` is behind the "
+                 "break."},
+                {"bucket_exists", &bucket_exists, "Whether the bucket of the request exists now."}};
     }
 };
 runtime::Task<Result<Events>> read_events(EventsCall* node, EventsRequest request);
@@ -193,22 +214,26 @@ struct AuditRequest {
     bool sentences = false;  // this and `csv` request the response fields of the same names
     bool csv = false;
     Fields fields() {
-        return {{"user", &user},
-                {"access_key", &access_key},
-                {"bucket", &bucket},
-                {"key", &key},
-                {"prefix", &prefix},
-                {"version_id", &version_id},
-                Field("kinds", &kinds).one_of(searchable_kinds()),
-                {"subject", &subject},
-                Field("cause", &cause).one_of(searchable_causes()),
-                {"operation", &operation},
-                {"since", &since},
-                {"until", &until},
-                {"limit", &limit},
-                {"before", &before},
-                {"sentences", &sentences},
-                {"csv", &csv}};
+        return {
+            {"user", &user, "Only what this user or role did."},
+            {"access_key", &access_key, "Only what this access key did."},
+            {"bucket", &bucket, "Only records of this bucket. Empty: all."},
+            {"key", &key, "Only records of the object with this key."},
+            {"prefix", &prefix, "Only records of objects whose keys begin so."},
+            {"version_id", &version_id, "Only records of this version."},
+            Field("kinds", &kinds, "Only these kinds, or groups of kinds. None: all.")
+                .one_of(searchable_kinds()),
+            {"subject", &subject, "Only records about this setting, user, key, policy or node."},
+            Field("cause", &cause, "Only records with this cause. Empty: all.")
+                .one_of(searchable_causes()),
+            {"operation", &operation, "Only requests with this name."},
+            {"since", &since,
+             "From this moment on: a date, a time, or how long ago, such as `2h`."},
+            {"until", &until, "Before this moment. A day without a time counts as a whole."},
+            {"limit", &limit, "The most records in the answer, which never has more than 1000."},
+            {"before", &before, "The `next` of the last answer."},
+            {"sentences", &sentences, "Also answer each record as a sentence."},
+            {"csv", &csv, "Also answer the records as CSV."}};
     }
 };
 struct AuditPage {
@@ -227,17 +252,20 @@ struct AuditPage {
     std::optional<std::vector<Sentence>> sentences{};
     std::optional<std::string> csv{};
     Fields fields() {
-        return {{"records", &records},
-                {"next", &next, kOrNull},
-                {"reached", &reached},
-                {"unreadable", &unreadable},
-                {"since", &since},
-                {"until", &until},
-                {"feed", &feed},
-                {"recoveries", &recoveries},
-                {"bucket_exists", &bucket_exists},
-                {"sentences", &sentences},
-                {"csv", &csv}};
+        return {{"records", &records, "The records, the newest first."},
+                {"next", &next,
+                 "Send it as `before` for the next page, even if this one is empty. Null: the end.",
+                 kOrNull},
+                {"reached", &reached, "With `next`: the time back to which it has looked."},
+                {"unreadable", &unreadable, "Damaged records that it has passed."},
+                {"since", &since, "The request's `since` as a time. Send this for the next page."},
+                {"until", &until, "The request's `until` as a time. Send this for the next page."},
+                {"feed", &feed, "What the feed holds."},
+                {"recoveries", &recoveries,
+                 "The times of recoveries. Records just before them may be missing."},
+                {"bucket_exists", &bucket_exists, "Whether the bucket of the request exists now."},
+                {"sentences", &sentences, "One sentence for each record, in pieces."},
+                {"csv", &csv, "The records as CSV, with a head unless the request has `before`."}};
     }
 };
 // Validates the request as far as that is possible without a node and a clock. Its times must be in

@@ -30,10 +30,17 @@ struct RestoreCounts {
     std::uint64_t lost = 0;            // their version of that time cannot be read any more
     std::uint64_t written = 0;         // changed after the restore began; 0 in a preview
     Fields fields() {
-        return {{"restored", &restored}, {"restored_bytes", &restored_bytes},
-                {"deleted", &deleted},   {"unchanged", &unchanged},
-                {"removed", &removed},   {"lost", &lost},
-                {"written", &written}};
+        return {
+            {"restored", &restored, "Keys that get their old version back, as a new one."},
+            {"restored_bytes", &restored_bytes,
+             "The size of these versions. They count as usage, but take no space."},
+            {"deleted", &deleted, "Keys that did not exist then, and get a delete marker."},
+            {"unchanged", &unchanged, "Keys that are as they were already."},
+            {"removed", &removed,
+             "Keys whose version of that time was removed for good. They are left out."},
+            {"lost", &lost, "Keys whose version of that time cannot be read. They are left out."},
+            {"written", &written,
+             "Keys that were changed after the restore began. They are left out."}};
     }
     [[nodiscard]] std::uint64_t changed() const { return restored + deleted; }
     [[nodiscard]] std::uint64_t left_out() const { return removed + lost + written; }
@@ -54,14 +61,15 @@ struct RestoreKey {
     std::optional<std::string> removed_by_user{};
     std::optional<std::string> removed_by_rule{};
     Fields fields() {
-        return {{"key", &key},
-                {"outcome", &outcome},
+        return {{"key", &key, "The key of the object."},
+                Field("outcome", &outcome, "Under which of the counts it falls.")
+                    .values("restored|deleted|removed|lost|written"),
                 {"version_id", &version_id},
-                {"modified", &modified},
-                {"size", &size},
-                {"removed_at", &removed_at},
-                {"removed_by_user", &removed_by_user},
-                {"removed_by_rule", &removed_by_rule}};
+                {"modified", &modified, "When the version was written."},
+                {"size", &size, "The size of the version in bytes."},
+                {"removed_at", &removed_at, "When its version of that time was removed."},
+                {"removed_by_user", &removed_by_user, "The user who removed it."},
+                {"removed_by_rule", &removed_by_rule, "The lifecycle rule that removed it."}};
     }
 };
 
@@ -70,7 +78,10 @@ struct RestoreReport {
     std::vector<Sentence> warnings{};
     std::vector<Sentence> notes{};
     Fields fields() {
-        return {{"headline", &headline}, {"warnings", &warnings}, {"notes", &notes}};
+        return {
+            {"headline", &headline, "How it stands, as a sentence in pieces. Empty for a preview."},
+            {"warnings", &warnings, "Sentences about what is not as it was."},
+            {"notes", &notes, "Sentences about what else you should know."}};
     }
 };
 
@@ -96,18 +107,27 @@ struct RestorePreview {
     // `so_far`.
     std::optional<RestoreReport> report{};
     Fields fields() {
-        return {{"to", &to, kRequired},
-                {"seconds_ago", &seconds_ago},
-                {"counts", &counts},
-                {"keys", &keys},
-                {"expiring", &expiring},
-                {"locked_before", &locked_before},
-                {"unknown_before", &unknown_before, kOrNull},
-                {"expires_old_versions", &expires_old_versions},
-                {"locks_new_versions", &locks_new_versions},
-                {"has_quota", &has_quota},
+        return {{"to", &to, "The moment to which it goes back, in UTC.", kRequired},
+                {"seconds_ago", &seconds_ago, "How long ago `to` is."},
+                {"counts", &counts, "The keys, by what happens to them."},
+                {"keys", &keys, "The keys of this page that are not as they were."},
+                {"expiring", &expiring,
+                 "Restored keys that a lifecycle rule will delete within a day."},
+                {"locked_before", &locked_before,
+                 "Restored keys whose old version is locked. The new one does not get that lock."},
+                {"unknown_before", &unknown_before,
+                 "The feed does not tell what was removed for good before this time. Null: it "
+                 "reaches back far enough.",
+                 kOrNull},
+                {"expires_old_versions", &expires_old_versions,
+                 "A lifecycle rule does, so the time to undo the restore is limited."},
+                {"locks_new_versions", &locks_new_versions, "The bucket has a default retention."},
+                {"has_quota", &has_quota,
+                 "The bucket or its owner has a quota. A restore may exceed it."},
                 {"next", &next, kOrNull},
-                {"report", &report}};
+                {"report", &report,
+                 "All pages in words. The last page has it, if it is the only one or you sent "
+                 "`so_far`."}};
     }
 };
 struct RestorePreviewRequest {
@@ -119,10 +139,14 @@ struct RestorePreviewRequest {
     std::optional<RestorePreview> so_far{};  // the sum of the pages before, for `report`
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
-                {"to", &to, kRequired},
-                {"prefix", &prefix},
+                {"to", &to,
+                 "The moment: a date, a time, or how long ago, such as `2h`. After a preview, send "
+                 "its `to`.",
+                 kRequired},
+                {"prefix", &prefix, "Only keys that begin so. Empty: the whole bucket."},
                 {"after", &after},
-                {"so_far", &so_far}};
+                {"so_far", &so_far,
+                 "The sum of the pages before. With it, the last page has a `report`."}};
     }
 };
 runtime::Task<Result<RestorePreview>> preview_restore(FeedCall* node,
@@ -145,20 +169,26 @@ struct RestoreJob {
     std::optional<std::string> unknown_before{};  // as in RestorePreview
     bool exact = false;                           // done; no key is left out, and nothing unknown
     Fields fields() {
-        return {{"id", &id},
+        return {{"id", &id, "The id of the restore."},
                 {"bucket", &bucket},
-                {"prefix", &prefix},
-                {"to", &to},
-                {"asked", &asked},
-                {"state", &state},
-                {"user", &user},
-                {"began", &began},
-                {"ended", &ended, kOrNull},
-                {"counts", &counts},
-                {"expected_keys", &expected_keys},
-                {"left_out", &left_out},
-                {"unknown_before", &unknown_before, kOrNull},
-                {"exact", &exact}};
+                {"prefix", &prefix, "Only keys that begin so. Empty: the whole bucket."},
+                {"to", &to, "The moment to which it goes back, in UTC."},
+                {"asked", &asked, "`to` as it was typed. It is only shown."},
+                Field("state", &state,
+                      "`suspended` means that it ended because versioning was suspended.")
+                    .values("running|done|stopped|suspended"),
+                {"user", &user, "Who began it."},
+                {"began", &began, "When it began. A restore to this time undoes it."},
+                {"ended", &ended, "When it ended.", kOrNull},
+                {"counts", &counts, "The keys, by what happens to them."},
+                {"expected_keys", &expected_keys,
+                 "All keys that the preview has counted, to show progress. 0: not known."},
+                {"left_out", &left_out, "The first ten keys that were left out."},
+                {"unknown_before", &unknown_before,
+                 "The feed does not tell what was removed for good before this time. Null: it "
+                 "reaches back far enough.",
+                 kOrNull},
+                {"exact", &exact, "It is done, no key is left out, and nothing is unknown."}};
     }
     [[nodiscard]] bool is_running() const { return state == "running"; }
 };
@@ -171,10 +201,14 @@ struct BeginRestoreRequest {
     std::uint64_t expected_keys = 0;  // only to show progress
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
-                {"to", &to, kRequired},
-                {"prefix", &prefix},
-                {"asked", &asked},
-                {"expected_keys", &expected_keys}};
+                {"to", &to,
+                 "The moment: a date, a time, or how long ago, such as `2h`. After a preview, send "
+                 "its `to`.",
+                 kRequired},
+                {"prefix", &prefix, "Only keys that begin so. Empty: the whole bucket."},
+                {"asked", &asked, "`to` as it was typed. It is only shown."},
+                {"expected_keys", &expected_keys,
+                 "All keys that the preview has counted, to show progress. 0: not known."}};
     }
 };
 // If the same restore is running already, it returns that one. Fails with `kConflict` if another
@@ -184,13 +218,21 @@ runtime::Task<Result<RestoreJob>> begin_restore(FeedCall* node, BeginRestoreRequ
 struct RestoreRequest {
     std::string bucket{};
     std::string id{};  // not empty: only this restore, and a bucket that has gone is no error
-    Fields fields() { return {{"bucket", &bucket, kRequired}, {"id", &id}}; }
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired},
+                {"id", &id, "Only the restore with this id. Empty: the running or last one."}};
+    }
 };
 // The restore that is running, or else the last one.
 struct LastRestore {
     std::optional<RestoreJob> restore{};
     std::optional<RestoreReport> report{};
-    Fields fields() { return {{"restore", &restore, kOrNull}, {"report", &report}}; }
+    Fields fields() {
+        return {{"restore", &restore,
+                 "The restore that is running, or else the last one. Null: there has been none.",
+                 kOrNull},
+                {"report", &report, "The restore in words."}};
+    }
 };
 runtime::Task<Result<LastRestore>> get_restore(FeedCall* node, RestoreRequest request);
 // Keys that are already restored stay so. Does nothing if no restore is running.
@@ -204,8 +246,11 @@ struct RunningRestore {
     std::uint64_t keys = 0;  // so far
     std::uint64_t expected_keys = 0;
     Fields fields() {
-        return {
-            {"bucket", &bucket}, {"to", &to}, {"keys", &keys}, {"expected_keys", &expected_keys}};
+        return {{"bucket", &bucket},
+                {"to", &to, "The moment to which it goes back, in UTC."},
+                {"keys", &keys, "The keys that it has passed so far."},
+                {"expected_keys", &expected_keys,
+                 "All keys that the preview has counted, to show progress. 0: not known."}};
     }
 };
 Result<std::vector<RunningRestore>> restores_for_status(const meta::View& view);

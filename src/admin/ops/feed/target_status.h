@@ -38,17 +38,20 @@ struct TargetStatus {
     std::uint64_t lost = 0;
     std::optional<std::uint64_t> seconds_since_loss{};
     Fields fields() {
-        return {{"name", &name},
-                {"url", &url},
-                {"waiting", &waiting},
-                {"oldest_seconds", &oldest_seconds},
-                {"feed_percent", &feed_percent},
-                {"last_arrived", &last_arrived, kOrNull},
-                {"error", &error},
-                {"failing_seconds", &failing_seconds},
-                {"skipped", &skipped},
-                {"lost", &lost},
-                {"seconds_since_loss", &seconds_since_loss, kOrNull}};
+        return {{"name", &name,
+                 "The name of the webhook. The audit export has its name in parentheses."},
+                {"url", &url, "Its address, without what may be secret."},
+                {"waiting", &waiting, "Events or records that have not arrived yet."},
+                {"oldest_seconds", &oldest_seconds, "How long the first of them has waited."},
+                {"feed_percent", &feed_percent,
+                 "The part of the feed's size from that one on. At 100 it is lost."},
+                {"last_arrived", &last_arrived, "When the last one arrived.", kOrNull},
+                {"error", &error, "Why the next one does not arrive. Empty: it does."},
+                {"failing_seconds", &failing_seconds, "How long it has been failing."},
+                {"skipped", &skipped, "Events that were given up."},
+                {"lost", &lost, "Those that left the feed while they waited."},
+                {"seconds_since_loss", &seconds_since_loss, "How long ago the last one was lost.",
+                 kOrNull}};
     }
 };
 

@@ -28,7 +28,10 @@ struct WebhookBuckets {
     static constexpr std::size_t kMaxNames = 100;
     std::uint64_t count = 0;
     std::vector<std::string> first{};
-    Fields fields() { return {{"count", &count}, {"first", &first}}; }
+    Fields fields() {
+        return {{"count", &count, "How many such buckets there are."},
+                {"first", &first, "The names of the first of them."}};
+    }
 };
 
 struct WebhookInfo {
@@ -44,20 +47,22 @@ struct WebhookInfo {
     WebhookBuckets buckets{};
     Fields fields() {
         return {flattened(&status),
-                {"arn", &arn},
-                {"dialect", &dialect},
-                {"has_token", &has_token},
-                {"is_signed", &is_signed},
-                {"has_ca", &has_ca},
-                {"created", &created},
-                {"delivered", &delivered},
-                {"oldest_sequence", &oldest_sequence, kOrNull},
-                {"buckets", &buckets}};
+                {"arn", &arn, "How the rules of a bucket name it."},
+                Field("dialect", &dialect, "The form of its events. A new webhook has `aws`.")
+                    .values("aws|minio"),
+                {"has_token", &has_token, "It sends the header Authorization."},
+                {"is_signed", &is_signed, "Its events are signed."},
+                {"has_ca", &has_ca, "It has its own certificates to trust."},
+                {"created", &created, "When it was added."},
+                {"delivered", &delivered, "Events that have arrived."},
+                {"oldest_sequence", &oldest_sequence, "The sequence of the first event that waits.",
+                 kOrNull},
+                {"buckets", &buckets, "The buckets whose rules name it."}};
     }
 };
 struct WebhookList {
     std::vector<WebhookInfo> webhooks{};
-    Fields fields() { return {{"webhooks", &webhooks}}; }
+    Fields fields() { return {{"webhooks", &webhooks, "All webhooks."}}; }
 };
 runtime::Task<Result<WebhookList>> list_webhooks(FeedCall* node, Nothing request);
 
@@ -78,14 +83,23 @@ struct WebhookRequest {
     std::optional<std::string> arn{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"name", &name, kRequired},
-                {"url", &url, kSecret | kUrl},
-                Field("dialect", &dialect, kAnyCase).one_of(kDialects),
-                {"token", &token, kSecret},
-                {"signing_secret", &signing_secret, kSecret},
-                {"make_signing_secret", &make_signing_secret},
-                {"ca", &ca, kSecret},
-                {"arn", &arn}};
+        return {
+            {"name", &name, "The name of the webhook.", kRequired},
+            {"url", &url, "Where events go. A new webhook needs it.", kSecret | kUrl},
+            Field("dialect", &dialect, "The form of its events. A new webhook has `aws`.", kAnyCase)
+                .one_of(kDialects),
+            {"token", &token,
+             "For the header Authorization. Empty takes it away. Give it again for another server.",
+             kSecret},
+            {"signing_secret", &signing_secret,
+             "`whsec_` and base64, to sign events with. Empty takes it away.", kSecret},
+            {"make_signing_secret", &make_signing_secret,
+             "Make a new signing secret, and answer it."},
+            {"ca", &ca, "The certificates to trust there, in PEM. Empty: those of the system.",
+             kSecret},
+            {"arn", &arn,
+             "It marks a listing that is sent back: its shortened `url` then keeps the whole "
+             "one."}};
     }
 };
 struct SavedWebhook {
@@ -97,11 +111,13 @@ struct SavedWebhook {
     // put again.
     WebhookBuckets stale_buckets{};
     Fields fields() {
-        return {{"name", &name},
-                {"arn", &arn},
-                {"shown_url", &shown_url},
-                {"stale_buckets", &stale_buckets},
-                {"signing_secret", &signing_secret, kSecret}};
+        return {{"name", &name, "The name of the webhook."},
+                {"arn", &arn, "How the rules of a bucket name it."},
+                {"shown_url", &shown_url, "The address, without what may be secret."},
+                {"stale_buckets", &stale_buckets,
+                 "After a change of the dialect: the buckets whose rules should be put again."},
+                {"signing_secret", &signing_secret,
+                 "The secret that was just made. It cannot be read again.", kSecret}};
     }
 };
 runtime::Task<Result<SavedWebhook>> add_webhook(FeedCall* node, WebhookRequest request);
@@ -114,7 +130,7 @@ Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context&
 struct WebhookName {
     using Listed = WebhookInfo;
     std::string name{};
-    Fields fields() { return {{"name", &name, kRequired}}; }
+    Fields fields() { return {{"name", &name, "The name of the webhook.", kRequired}}; }
 };
 // A failed test is a normal response, not an error. After a successful one, pending events are sent
 // at once.
@@ -127,9 +143,14 @@ struct WebhookTest {
     std::string error{};       // empty if it is ok
     std::uint64_t took_ms = 0;
     Fields fields() {
-        return {{"ok", &ok},          {"node", &node},          {"node_leads", &node_leads},
-                {"status", &status},  {"body", &body, kSecret}, {"error", &error},
-                {"took_ms", &took_ms}};
+        return {
+            {"ok", &ok, "The receiver has taken the test event."},
+            {"node", &node, "The node that has sent it."},
+            {"node_leads", &node_leads, "That node is the leader, from which real events come."},
+            {"status", &status, "The HTTP status of the answer. 0: none came."},
+            {"body", &body, "The beginning of the receiver's answer.", kSecret},
+            {"error", &error, "Why the test failed."},
+            {"took_ms", &took_ms, "How long it took."}};
     }
 };
 runtime::Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request);
@@ -139,12 +160,19 @@ struct SkipRequest {
     std::string name{};
     std::optional<std::uint64_t> event{};  // its sequence; it must be the oldest one that waits
     bool all = false;
-    Fields fields() { return {{"name", &name, kRequired}, {"event", &event}, {"all", &all}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the webhook.", kRequired},
+                {"event", &event, "The sequence of the one event to give up."},
+                {"all", &all, "Give up all events that wait, in place of `event`."}};
+    }
 };
 struct SkippedEvents {
     std::uint64_t skipped = 0;
     std::uint64_t waiting = 0;  // afterwards
-    Fields fields() { return {{"skipped", &skipped}, {"waiting", &waiting}}; }
+    Fields fields() {
+        return {{"skipped", &skipped, "Events that were given up."},
+                {"waiting", &waiting, "Events or records that have not arrived yet."}};
+    }
 };
 runtime::Task<Result<SkippedEvents>> skip_webhook_events(FeedCall* node, SkipRequest request);
 
@@ -152,7 +180,10 @@ struct WebhookRemoval {
     using Listed = WebhookInfo;
     std::string name{};
     bool force = false;  // although buckets name it, or events wait
-    Fields fields() { return {{"name", &name, kRequired}, {"force", &force}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of the webhook.", kRequired},
+                {"force", &force, "Remove it although buckets name it, or events wait."}};
+    }
 };
 runtime::Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request);
 

@@ -34,23 +34,27 @@ struct JobStatus {
     std::string progress{};  // for people
     std::string note{};      // for people: why it does not advance
     Fields fields() {
-        return {{"name", &name},
-                {"subject", &subject},
-                {"node", &node},
-                {"runs_on", &runs_on},
-                {"is_chore", &is_chore},
-                {"state", &state},
-                {"done", &done},
-                {"total", &total, kOrNull},
-                {"unit", &unit},
-                {"seconds_left", &seconds_left, kOrNull},
-                {"waits_for", &waits_for},
-                {"seconds_without_advance", &seconds_without_advance},
-                {"failures", &failures},
-                {"last_error", &last_error},
-                {"seconds_since_error", &seconds_since_error, kOrNull},
-                {"progress", &progress},
-                {"note", &note}};
+        return {
+            {"name", &name, "The kind of job, as the manual lists it."},
+            {"subject", &subject, "What it works on. It may be empty."},
+            {"node", &node, "The node on which it runs."},
+            Field("runs_on", &runs_on, "Where a job of this kind runs.").values("leader|each-node"),
+            {"is_chore", &is_chore,
+             "It is routine work, which is listed only on request or in trouble."},
+            Field("state", &state, "How it is doing.")
+                .values("stalled|failing|waiting|running|idle"),
+            {"done", &done, "How much is done, in `unit`."},
+            {"total", &total, "How much there is in all. Null: not known.", kOrNull},
+            {"unit", &unit, "What `done` and `total` count."},
+            {"seconds_left", &seconds_left, "An estimate. Null: not known.", kOrNull},
+            {"waits_for", &waits_for, "What it waits for. Empty: nothing."},
+            {"seconds_without_advance", &seconds_without_advance,
+             "How long it has made no progress."},
+            {"failures", &failures, "How often it has failed in a row."},
+            {"last_error", &last_error, "Why it last failed."},
+            {"seconds_since_error", &seconds_since_error, "How long ago it last failed.", kOrNull},
+            {"progress", &progress, "How far it is, for people."},
+            {"note", &note, "Why it does not advance, for people."}};
     }
 };
 JobStatus job_status(const jobs::Status& job, std::string node);
@@ -58,7 +62,10 @@ JobStatus job_status(const jobs::Status& job, std::string node);
 struct JobsRequest {
     bool all = false;    // also list the routine jobs that are healthy
     std::string node{};  // a name; empty: all members
-    Fields fields() { return {{"all", &all}, {"node", &node}}; }
+    Fields fields() {
+        return {{"all", &all, "Also list the chores that are in no trouble."},
+                {"node", &node, "Ask only the member with this name. Empty: all."}};
+    }
 };
 struct JobList {
     std::string summary{};
@@ -66,8 +73,10 @@ struct JobList {
     std::vector<AskedNode> nodes{};
     std::vector<JobStatus> jobs{};  // the worst state comes first
     Fields fields() {
-        return {
-            {"summary", &summary}, {"not_known", &not_known}, {"nodes", &nodes}, {"jobs", &jobs}};
+        return {{"summary", &summary, "All jobs in one sentence."},
+                {"not_known", &not_known, "Sentences that say which jobs may be missing."},
+                {"nodes", &nodes, "The nodes that were asked."},
+                {"jobs", &jobs, "The jobs, the worst state first."}};
     }
 };
 runtime::Task<Result<JobList>> list_jobs(JobsCall* node, JobsRequest request);

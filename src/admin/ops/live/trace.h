@@ -23,32 +23,40 @@ inline constexpr std::array<std::string_view, 6> kTracedPolicyKinds{"",    "iden
 struct TracedRequest : s3::Traced {
     std::string node{};
     Fields fields() {
-        return {{"time", &time},
-                {"node", &node},
-                {"request_id", &request_id},
-                {"client", &client},
-                Field("via", &via).one_of(kTracedWays),
-                {"user", &user},
-                {"role", &role},
-                {"access_key", &access_key},
-                {"is_verified", &is_verified},
-                {"operation", &operation},
-                {"bucket", &bucket},
-                {"key", &key},
-                {"version_id", &version_id},
-                {"source", &source},
-                {"target", &target},
-                {"status", &status},
-                {"error", &error},
-                {"duration_us", &duration_us},
-                {"received_bytes", &received_bytes},
-                {"sent_bytes", &sent_bytes},
-                {"reason", &reason.text},
-                {"action", &reason.action},
-                {"resource", &reason.resource},
-                Field("policy_kind", &reason.policy_kind).one_of(kTracedPolicyKinds),
-                {"policy", &reason.policy},
-                {"statement", &reason.statement}};
+        return {
+            {"time", &time, "When it ended."},
+            {"node", &node, "The node that served it."},
+            {"request_id", &request_id, "As the client was told it."},
+            {"client", &client, "The address of the client."},
+            Field("via", &via,
+                  "By the address of S3, in the console, signed to the admin API, or to a website.")
+                .one_of(kTracedWays),
+            {"user", &user, "Who sent it, also behind a role. Empty: not known."},
+            {"role", &role, "The role that was assumed."},
+            {"access_key", &access_key, "Its access key, if there is such a key."},
+            {"is_verified", &is_verified,
+             "False if it only named a key of this user, and was refused before it counted."},
+            {"operation", &operation,
+             "What was asked. DeleteObjects.Key is one key that DeleteObjects has refused."},
+            {"bucket", &bucket, "The bucket that it named."},
+            {"key", &key, "The key of the object, or the prefix of a listing."},
+            {"version_id", &version_id, "The version that it named."},
+            {"source", &source, "Of a copy: BUCKET/KEY."},
+            {"target", &target, "What a request to IAM or STS was about."},
+            {"status", &status, "The HTTP status of the answer."},
+            {"error", &error, "The code of the error. Empty for errors of admin operations."},
+            {"duration_us", &duration_us, "How long it took."},
+            {"received_bytes", &received_bytes, "The bytes of its body that were read."},
+            {"sent_bytes", &sent_bytes, "The bytes of the answer."},
+            {"reason", &reason.text, "Why it was refused, for people."},
+            {"action", &reason.action, "The permission that was lacking."},
+            {"resource", &reason.resource, "The ARN on which it was lacking."},
+            Field("policy_kind", &reason.policy_kind,
+                  "Whose policy has the statement that denied it or came nearest. Empty: none did.")
+                .one_of(kTracedPolicyKinds),
+            {"policy", &reason.policy,
+             "The name of that policy, if it has one. Of an inline policy: NAME of HOLDER."},
+            {"statement", &reason.statement, "The number of that statement, from 1."}};
     }
 };
 
@@ -59,11 +67,11 @@ struct TraceRequest {
     std::uint64_t slower_than_ms = 0;
     std::string cursor{};  // from the previous response; empty starts a trace
     Fields fields() {
-        return {{"user", &user},
-                {"bucket", &bucket},
-                {"status", &status},
-                {"slower_than_ms", &slower_than_ms},
-                {"cursor", &cursor}};
+        return {{"user", &user, "Only requests of this user or role, of `root` or of `anonymous`."},
+                {"bucket", &bucket, "Only requests to this bucket, also as the source of a copy."},
+                {"status", &status, "Only `errors`, a status such as 403, or a class such as 5xx."},
+                {"slower_than_ms", &slower_than_ms, "Only requests that take at least this long."},
+                {"cursor", &cursor, "That of the answer before. Empty: begin to watch."}};
     }
 };
 // Fails with `kInvalid`.
@@ -78,10 +86,17 @@ struct TraceNews {
     std::vector<std::string> notes{};        // why the filter may match nothing
     std::string cursor{};
     Fields fields() {
-        return {{"requests", &requests},   {"dropped", &dropped},
-                {"watched", &watched},     {"interrupted", &interrupted},
-                {"not_known", &not_known}, {"notes", &notes},
-                {"cursor", &cursor}};
+        return {
+            {"requests", &requests,
+             "Those that have ended since the call before, the oldest first."},
+            {"dropped", &dropped, "How many fitted the filter, but came too fast."},
+            {"watched", &watched, "The nodes that have answered."},
+            {"interrupted", &interrupted,
+             "The nodes that kept nothing for a while: they restarted, or were not asked in time."},
+            {"not_known", &not_known, "A sentence for each node whose requests are missing."},
+            {"notes", &notes,
+             "A sentence for each name in the filter that the node does not know."},
+            {"cursor", &cursor, "For the next call, within 15 seconds, to any node."}};
     }
 };
 runtime::Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request);

@@ -33,10 +33,21 @@ struct ConsentItem {
     std::string proposed{};
     std::uint64_t since_ms = 0;
     Fields fields() {
-        return {{"digest", &digest},    {"state", &state}, {"can_be_accepted", &can_be_accepted},
-                {"kind", &kind},        {"name", &name},   {"what", &what},
-                {"why", &why},          {"now", &now},     {"proposed", &proposed},
-                {"since_ms", &since_ms}};
+        return {
+            {"digest", &digest, "It names this change in a decision: 32 hex digits."},
+            Field(
+                "state", &state,
+                "How it stands. A conflict cannot follow until it is mended; a note never follows.")
+                .values("waiting|conflict|refused|accepted|note"),
+            {"can_be_accepted", &can_be_accepted, "A decision may accept it."},
+            Field("kind", &kind, "What it is about.")
+                .values("bucket|user|key|group|role|policy|provider|master-key|cluster"),
+            {"name", &name, "The name of that."},
+            {"what", &what, "Which part of it, such as `lifecycle`. Empty: all of it."},
+            {"why", &why, "Why it has not followed."},
+            {"now", &now, "What this site has, for people."},
+            {"proposed", &proposed, "What the first site has, for people."},
+            {"since_ms", &since_ms, "Since when it is listed, in milliseconds since 1970."}};
     }
 };
 struct ConsentQuery {
@@ -46,7 +57,9 @@ struct ConsentQuery {
 struct ConsentList {
     std::vector<ConsentItem> items{};
     std::string next{};  // empty: this is the last page
-    Fields fields() { return {{"items", &items}, {"next", &next}}; }
+    Fields fields() {
+        return {{"items", &items, "What has not followed to this site."}, {"next", &next}};
+    }
 };
 // A site that has been promoted still lists what was not replicated. Only changes of object
 // versions can be decided there.
@@ -57,7 +70,12 @@ runtime::Task<Result<ConsentList>> list_consent(Call* node, ConsentQuery request
 struct ConsentDecision {
     std::vector<std::string> accept{};
     std::vector<std::string> refuse{};
-    Fields fields() { return {{"accept", &accept}, {"refuse", &refuse}}; }
+    Fields fields() {
+        return {{"accept", &accept,
+                 "The digests of the changes to accept. If one is not listed any more, none is "
+                 "decided."},
+                {"refuse", &refuse, "The digests of the changes to refuse."}};
+    }
 };
 runtime::Task<Result<Nothing>> decide_consent(Call* node, ConsentDecision request);
 

@@ -16,7 +16,9 @@ namespace hamster::admin {
 struct OnlyHereQuery {
     std::string bucket{};  // empty: all
     std::string after{};   // `next` of the page before
-    Fields fields() { return {{"bucket", &bucket}, {"after", &after, kOrNull}}; }
+    Fields fields() {
+        return {{"bucket", &bucket, "Only this bucket. Empty: all."}, {"after", &after, kOrNull}};
+    }
 };
 struct OnlyHereVersion {
     std::string bucket{};
@@ -27,16 +29,25 @@ struct OnlyHereVersion {
     bool is_marker = false;
     bool is_current = false;  // so clients get something else here than at the first site
     Fields fields() {
-        return {{"bucket", &bucket},        {"key", &key},   {"version_id", &version_id},
-                {"modified", &modified},    {"size", &size}, {"is_marker", &is_marker},
-                {"is_current", &is_current}};
+        return {
+            {"bucket", &bucket},
+            {"key", &key, "The key of the object."},
+            {"version_id", &version_id},
+            {"modified", &modified, "When the version was written."},
+            {"size", &size, "The size of the version in bytes."},
+            {"is_marker", &is_marker, "It is a delete marker."},
+            {"is_current", &is_current, "Clients get something else here than at the first site."}};
     }
 };
 struct OnlyHere {
     std::uint64_t total = 0;                  // of all pages
     std::vector<OnlyHereVersion> versions{};  // a page can be empty although more follow
     std::string next{};                       // empty: this is the end
-    Fields fields() { return {{"total", &total}, {"versions", &versions}, {"next", &next}}; }
+    Fields fields() {
+        return {{"total", &total, "How many there are on all pages."},
+                {"versions", &versions, "The versions of this page."},
+                {"next", &next}};
+    }
 };
 // Until the first site has sent all pending versions, the list also includes some that both sites
 // have.
@@ -53,10 +64,11 @@ struct SiteAllowance {
     bool deletes = false;  // this site's own users may delete versions and the bucket
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
-                {"unlocks", &unlocks},
-                {"tags", &tags},
-                {"public_acls", &public_acls},
-                {"deletes", &deletes}};
+                {"unlocks", &unlocks,
+                 "Lifted holds and shortened GOVERNANCE retention follow without consent."},
+                {"tags", &tags, "Changed tags follow without consent."},
+                {"public_acls", &public_acls, "Public ACLs follow without consent."},
+                {"deletes", &deletes, "This site's own users may delete versions and the bucket."}};
     }
 };
 // Replaces all four flags of the bucket.
@@ -64,7 +76,9 @@ runtime::Task<Result<SiteAllowance>> allow_at_site(Call* node, SiteAllowance req
 
 struct SiteAllowances {
     std::vector<SiteAllowance> buckets{};  // in name order; only those that allow something
-    Fields fields() { return {{"buckets", &buckets}}; }
+    Fields fields() {
+        return {{"buckets", &buckets, "The buckets that allow something, by name."}};
+    }
 };
 runtime::Task<Result<SiteAllowances>> list_site_allowances(Call* node, Nothing request);
 

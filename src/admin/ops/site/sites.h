@@ -33,11 +33,19 @@ struct PairSiteRequest {
     bool force = false;  // although this site was promoted no earlier than the other one
     Caller caller = nullptr;
     Fields fields() {
-        return {{"url", &url, kSecret | kUrl},
-                {"ca", &ca, kSecret},
-                {"bytes_per_second", &bytes_per_second},
-                {"token", &token, kSecret},
-                {"force", &force}};
+        return {
+            {"url", &url,
+             "Become the first site, with the second at this address. An earlier token is void.",
+             kSecret | kUrl},
+            {"ca", &ca,
+             "The certificates to trust at the second site, in PEM. Empty: those of the system.",
+             kSecret},
+            {"bytes_per_second", &bytes_per_second,
+             "The highest rate at which the first site sends. 0: no limit."},
+            {"token", &token, "Become the second site, by the token of the first. Not with `url`.",
+             kSecret},
+            {"force", &force,
+             "With `token`: follow, although this site was promoted no earlier than the other."}};
     }
 };
 struct PairedSite {
@@ -46,10 +54,12 @@ struct PairedSite {
     std::string shown_url{};
     std::string warning{};  // it is done, but the address does not respond or has no TLS
     Fields fields() {
-        return {{"role", &role},
-                {"token", &token, kSecret},
-                {"shown_url", &shown_url},
-                {"warning", &warning}};
+        return {
+            Field("role", &role, "The role of this site.")
+                .values("alone|first|second|handing_over|handed_over|taking_back|replaced|"),
+            {"token", &token, "The token for the second site. It cannot be read again.", kSecret},
+            {"shown_url", &shown_url, "The address, without what may be secret."},
+            {"warning", &warning, "It is done, but the address does not answer, or has no TLS."}};
     }
 };
 runtime::Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest request);
@@ -63,17 +73,25 @@ struct SetSiteRequest {
     static constexpr std::array<std::string_view, 2> kAcceptable = {"key-names", "none"};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"url", &url, kSecret | kUrl},
-                {"ca", &ca, kSecret},
-                {"bytes_per_second", &bytes_per_second},
-                Field("accept", &accept).one_of(kAcceptable)};
+        return {
+            {"url", &url, "The new address of the second site.", kSecret | kUrl},
+            {"ca", &ca,
+             "The certificates to trust at the second site, in PEM. Empty: those of the system.",
+             kSecret},
+            {"bytes_per_second", &bytes_per_second,
+             "The highest rate at which the first site sends. 0: no limit."},
+            Field("accept", &accept,
+                  "A difference that is no fault from now on. `none` takes that back.")
+                .one_of(kAcceptable)};
     }
 };
 runtime::Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request);
 
 struct UnpairedSite {
     std::string warning{};  // the second site could not be told
-    Fields fields() { return {{"warning", &warning}}; }
+    Fields fields() {
+        return {{"warning", &warning, "It is done, but the other site could not be told."}};
+    }
 };
 runtime::Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing request);
 
@@ -85,7 +103,13 @@ struct PromoteSiteRequest {
     std::string ca{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"agreed", &agreed}, {"url", &url, kSecret | kUrl}, {"ca", &ca, kSecret}};
+        return {
+            {"agreed", &agreed, "Promote although something may be missing."},
+            {"url", &url, "The address of the next second site. Empty: there is none yet.",
+             kSecret | kUrl},
+            {"ca", &ca,
+             "The certificates to trust at the second site, in PEM. Empty: those of the system.",
+             kSecret}};
     }
 };
 struct PromotedSite {
@@ -94,9 +118,12 @@ struct PromotedSite {
     std::vector<std::string> missing{};  // sentences; also what the operator has chosen to lack
     PairedSite paired{};
     Fields fields() {
-        return {{"done", &done},
-                {"nothing_missing", &nothing_missing},
-                {"missing", &missing},
+        return {{"done", &done,
+                 "This site is promoted. False: read `missing`, and send the request again with "
+                 "`agreed`."},
+                {"nothing_missing", &nothing_missing,
+                 "The first site has handed over, and the second has everything."},
+                {"missing", &missing, "Sentences about what may not have arrived."},
                 flattened(&paired)};
     }
 };
@@ -106,7 +133,7 @@ runtime::Task<Result<PromotedSite>> promote_site(TransferCall* node, PromoteSite
 // `nothing_missing`. `off` cancels it, which is done when the role is `first` again.
 struct HandOverRequest {
     bool off = false;
-    Fields fields() { return {{"off", &off}}; }
+    Fields fields() { return {{"off", &off, "Take the hand-over back, and accept writes again."}}; }
 };
 runtime::Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request);
 
@@ -115,7 +142,9 @@ runtime::Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverReques
 struct LeaveOutRequest {
     std::string bucket{};
     bool off = false;
-    Fields fields() { return {{"bucket", &bucket, kRequired}, {"off", &off}}; }
+    Fields fields() {
+        return {{"bucket", &bucket, kRequired}, {"off", &off, "Let the bucket follow again."}};
+    }
 };
 runtime::Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest request);
 

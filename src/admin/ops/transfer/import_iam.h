@@ -17,7 +17,11 @@ struct IamImportRequest {
     std::string file{};  // the ZIP, in base64
     bool dry_run = false;
     Caller caller = nullptr;
-    Fields fields() { return {{"file", &file, kRequired | kSecret}, {"dry_run", &dry_run}}; }
+    Fields fields() {
+        return {{"file", &file, "The ZIP file of `mc admin cluster iam export`, in base64.",
+                 kRequired | kSecret},
+                {"dry_run", &dry_run, "Only say what would be done."}};
+    }
 };
 struct IamItem {
     std::string kind{};  // policy, group, user, key
@@ -25,12 +29,18 @@ struct IamItem {
     std::string outcome{};  // added, changed, unchanged, narrowed, left_out, only_here
     std::string text{};     // for people; may be empty
     Fields fields() {
-        return {{"kind", &kind}, {"name", &name}, {"outcome", &outcome}, {"text", &text}};
+        return {Field("kind", &kind, "What it is.").values("policy|group|user|key"),
+                {"name", &name, "Its name, or the id of the key."},
+                Field("outcome", &outcome, "What became of it.")
+                    .values("added|changed|unchanged|narrowed|left_out|only_here"),
+                {"text", &text, "More about that, for people."}};
     }
 };
 struct IamImport {
     std::vector<IamItem> items{};
-    Fields fields() { return {{"items", &items}}; }
+    Fields fields() {
+        return {{"items", &items, "What became of each policy, group, user and key."}};
+    }
 };
 runtime::Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request);
 

@@ -492,7 +492,7 @@ Fields codec::Of<ImportCounts>::fields() {
     static std::vector<std::uint64_t> zeros(transfer::import_counters().size());
     Fields all;
     for (const auto& counter : transfer::import_counters()) {
-        all.emplace_back(counter.name, &zeros[all.size()]);
+        all.emplace_back(counter.name, &zeros[all.size()], counter.description);
     }
     return all;
 }

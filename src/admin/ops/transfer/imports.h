@@ -59,33 +59,43 @@ struct ImportJob {
     bool fetch_back = false;
     bool unmarked = false;  // it also mirrors imported versions whose source is not known
     Fields fields() {
-        return {{"number", &number},
-                {"url", &url},
-                {"source_kind", &source_kind},
-                {"buckets", &buckets},
-                {"dry_run", &dry_run},
-                {"limit_bytes_per_s", &limit_bytes_per_s},
-                {"parallel", &parallel},
-                {"state", &state},
-                {"user", &user},
-                {"began", &began},
-                {"ended", &ended, kOrNull},
-                {"stage", &stage},
-                {"bucket", &bucket},
-                {"bucket_count", &bucket_count},
-                {"counts", &counts},
-                {"findings", &findings},
-                {"error", &error},
-                {"failing_since", &failing_since, kOrNull},
-                {"bytes_per_s", &bytes_per_s},
-                {"versions_per_s", &versions_per_s},
-                {"seconds_left", &seconds_left, kOrNull},
-                {"complete", &complete},
-                {"accept", &accept},
-                {"undecided", &undecided},
-                {"mirror", &mirror},
-                {"fetch_back", &fetch_back},
-                {"unmarked", &unmarked}};
+        return {
+            {"number", &number, "The number of the import."},
+            {"url", &url, "The address of the other store."},
+            {"source_kind", &source_kind,
+             "Which store the source is, such as MinIO. Empty: not known."},
+            {"buckets", &buckets, "The buckets to import. None: all."},
+            {"dry_run", &dry_run, "Only count what would be done."},
+            {"limit_bytes_per_s", &limit_bytes_per_s,
+             "The highest rate at which it reads. 0: no limit."},
+            {"parallel", &parallel, "How much is copied at once. 0: the default."},
+            Field("state", &state, "How it stands. `done` does not mean `complete`.")
+                .values("running|done|stopped|failed"),
+            {"user", &user, "Who began it."},
+            {"began", &began, "When it began."},
+            {"ended", &ended, "When it ended.", kOrNull},
+            Field("stage", &stage, "What it is doing.").values("survey|copy|remove|compare"),
+            {"bucket", &bucket, "The bucket that it is working on."},
+            {"bucket_count", &bucket_count, "How many buckets it has."},
+            {"counts", &counts, "The counts of all its buckets."},
+            {"findings", &findings, "How many findings it has."},
+            {"error", &error, "What it waits for, or why it has failed."},
+            {"failing_since", &failing_since, "Since when it has had this error.", kOrNull},
+            {"bytes_per_s", &bytes_per_s, "Its recent rate of bytes."},
+            {"versions_per_s", &versions_per_s, "Its recent rate of versions."},
+            {"seconds_left", &seconds_left, "An estimate for this stage. Null: not known.",
+             kOrNull},
+            {"complete", &complete, "It is done, and nothing is left out, missing or different."},
+            {"accept", &accept,
+             "The kinds of difference that do not keep the import from being complete."},
+            {"undecided", &undecided,
+             "The kinds of difference that were found, and are not accepted."},
+            {"mirror", &mirror,
+             "A dry run lists what the source has deleted. An import removes what that has "
+             "listed."},
+            {"fetch_back", &fetch_back, "The source is a copy of the buckets here."},
+            {"unmarked", &unmarked,
+             "With `mirror`: also imported versions whose source is not known."}};
     }
     [[nodiscard]] bool is_running() const { return state == "running"; }
 };
@@ -114,23 +124,35 @@ struct BeginImportRequest {
     Caller caller = nullptr;
     Fields fields() {
         // A wrong URL may hold a password, and the wrong file a key.
-        return {{"url", &url, kRequired | kSecret | kUrl},
-                {"access_key_id", &access_key_id, kRequired},
-                {"secret_access_key", &secret_access_key, kRequired | kSecret},
-                {"region", &region},
-                {"ca", &ca, kSecret},
-                {"is_virtual_hosted", &is_virtual_hosted},
-                {"buckets", &buckets},
-                {"dry_run", &dry_run},
-                {"limit_bytes_per_s", &limit_bytes_per_s},
-                {"parallel", &parallel},
-                {"iam", &iam, kDocument},
-                {"session_token", &session_token, kSecret},
-                Field("accept", &accept).one_of(transfer::difference::kAll),
-                {"mirror", &mirror},
-                {"shown_by", &shown_by},
-                {"unmarked", &unmarked},
-                {"fetch_back", &fetch_back}};
+        return {
+            {"url", &url, "The address of the other store.", kRequired | kSecret | kUrl},
+            {"access_key_id", &access_key_id, "The id of the key pair for the other store.",
+             kRequired},
+            {"secret_access_key", &secret_access_key, "The secret of the key pair for it.",
+             kRequired | kSecret},
+            {"region", &region, "The region of the other store. Empty: it is asked."},
+            {"ca", &ca, "The certificates to trust there, in PEM. Empty: those of the system.",
+             kSecret},
+            {"is_virtual_hosted", &is_virtual_hosted,
+             "Name the source's buckets in the host, not in the path."},
+            {"buckets", &buckets, "The buckets to import. None: all."},
+            {"dry_run", &dry_run, "Only count what would be done."},
+            {"limit_bytes_per_s", &limit_bytes_per_s,
+             "The highest rate at which it reads. 0: no limit."},
+            {"parallel", &parallel, "How much is copied at once. 0: the default."},
+            {"iam", &iam, "The `items` of ImportUsers, so that the report names what was not kept.",
+             kDocument},
+            {"session_token", &session_token, "The token that goes with temporary keys.", kSecret},
+            Field("accept", &accept,
+                  "The kinds of difference that do not keep the import from being complete.")
+                .one_of(transfer::difference::kAll),
+            {"mirror", &mirror,
+             "A dry run lists what the source has deleted. An import removes what that has "
+             "listed."},
+            {"shown_by", &shown_by, "With `mirror`: the number of that dry run."},
+            {"unmarked", &unmarked,
+             "With `mirror`: also imported versions whose source is not known."},
+            {"fetch_back", &fetch_back, "The source is a copy of the buckets here."}};
     }
 };
 // Validates the request as far as that is possible without the cluster and the source. No I/O.
@@ -141,7 +163,7 @@ runtime::Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportReq
 
 struct ImportList {
     std::vector<ImportJob> imports{};  // the newest first
-    Fields fields() { return {{"imports", &imports}}; }
+    Fields fields() { return {{"imports", &imports, "The last imports, the newest first."}}; }
 };
 runtime::Task<Result<ImportList>> list_imports(TransferCall* node, Nothing request);
 
@@ -153,22 +175,28 @@ struct ImportRoom {
     std::string profile{};
     bool fits = false;
     Fields fields() {
-        return {{"free_bytes", &free_bytes},
-                {"needed_bytes", &needed_bytes},
-                {"profile", &profile},
-                {"fits", &fits}};
+        return {
+            {"free_bytes", &free_bytes, "The free space on all nodes that take new objects."},
+            {"needed_bytes", &needed_bytes, "An estimate for what is not copied yet, with parity."},
+            {"profile", &profile, "The profile that the estimate assumes."},
+            {"fits", &fits, "There is room for it."}};
     }
 };
 struct ImportRequest {
     std::uint64_t number = 0;  // 0: the newest
-    Fields fields() { return {{"number", &number}}; }
+    Fields fields() { return {{"number", &number, "The number of the import. 0: the newest."}}; }
 };
 // How to show a counter, and the findings of the same name.
 struct ImportLabel {
     std::string name{};
     std::string label{};
     std::string tone{};  // neutral, warning or danger. The last makes an import incomplete
-    Fields fields() { return {{"name", &name}, {"label", &label}, {"tone", &tone}}; }
+    Fields fields() {
+        return {{"name", &name, "The name of a count, and the kind of its findings."},
+                {"label", &label, "The kind in words for people."},
+                Field("tone", &tone, "How bad this kind is. `danger` is a fault.")
+                    .values("neutral|warning|danger")};
+    }
 };
 struct ImportState {
     std::optional<ImportJob> job{};    // null: there has been none
@@ -176,10 +204,10 @@ struct ImportState {
     std::optional<ReportVerdict> verdict{};
     std::vector<ImportLabel> labels{};
     Fields fields() {
-        return {{"import", &job, kOrNull},
-                {"room", &room, kOrNull},
-                {"verdict", &verdict},
-                {"labels", &labels}};
+        return {{"import", &job, "The import. Null: there has been none.", kOrNull},
+                {"room", &room, "Whether it fits. Null: not known.", kOrNull},
+                {"verdict", &verdict, "How it has ended, in words."},
+                {"labels", &labels, "How to show the counts and findings."}};
     }
 };
 runtime::Task<Result<ImportState>> get_import(TransferCall* node, ImportRequest request);
@@ -190,7 +218,9 @@ struct ImportLimitRequest {
     std::uint64_t number = 0;
     std::uint64_t limit_bytes_per_s = 0;  // 0: none
     Fields fields() {
-        return {{"number", &number}, {"limit_bytes_per_s", &limit_bytes_per_s, kRequired}};
+        return {{"number", &number, "The number of the import. 0: the newest."},
+                {"limit_bytes_per_s", &limit_bytes_per_s,
+                 "The highest rate at which it reads. 0: no limit.", kRequired}};
     }
 };
 runtime::Task<Result<ImportState>> limit_import(TransferCall* node, ImportLimitRequest request);
@@ -208,28 +238,35 @@ struct ImportedBucket {
     std::string source_digest{};          // these two in hex; empty: not compared
     std::string own_digest{};
     Fields fields() {
-        return {{"name", &name},
-                {"region", &region},
-                {"versioning", &versioning},
-                {"has_lock", &has_lock},
-                {"was_here", &was_here},
-                {"left_out", &left_out},
-                {"lifecycle_rests", &lifecycle_rests},
-                {"counts", &counts},
-                {"settings", &settings},
-                {"source_digest", &source_digest},
-                {"own_digest", &own_digest}};
+        return {{"name", &name, "The name of the bucket."},
+                {"region", &region, "Its region at the source."},
+                Field("versioning", &versioning, "Its versioning at the source.")
+                    .values("never|enabled|suspended"),
+                {"has_lock", &has_lock, "It has object lock at the source."},
+                {"was_here", &was_here, "It existed here before."},
+                {"left_out", &left_out, "It is not imported. A finding says why."},
+                {"lifecycle_rests", &lifecycle_rests, "Its lifecycle rules do not act now."},
+                {"counts", &counts, "The counts of this bucket."},
+                {"settings", &settings, "The settings that are kept."},
+                {"source_digest", &source_digest,
+                 "A hash of what the source has, in hex. Empty: not compared."},
+                {"own_digest", &own_digest, "The same hash of what is here."}};
     }
 };
 struct ImportBucketsRequest {
     std::uint64_t number = 0;
     std::string after{};
-    Fields fields() { return {{"number", &number}, {"after", &after, kOrNull}}; }
+    Fields fields() {
+        return {{"number", &number, "The number of the import. 0: the newest."},
+                {"after", &after, kOrNull}};
+    }
 };
 struct ImportBucketPage {
     std::vector<ImportedBucket> buckets{};
     std::optional<std::string> next{};
-    Fields fields() { return {{"buckets", &buckets}, {"next", &next, kOrNull}}; }
+    Fields fields() {
+        return {{"buckets", &buckets, "The buckets of this page."}, {"next", &next, kOrNull}};
+    }
 };
 runtime::Task<Result<ImportBucketPage>> list_import_buckets(TransferCall* node,
                                                             ImportBucketsRequest request);
@@ -242,20 +279,31 @@ struct ImportFinding {
     std::string text{};
     std::string difference{};  // its kind, if the operator can accept it
     Fields fields() {
-        return {{"kind", &kind}, {"bucket", &bucket},
-                {"key", &key},   {"version_id", &version_id},
-                {"text", &text}, {"difference", &difference}};
+        return {Field("kind", &kind, "The kind of finding.")
+                    .values("not_kept|left_out|missing|different|deleted_at_source|written_here|"
+                            "note|to_remove|removed"),
+                {"bucket", &bucket},
+                {"key", &key, "The key of the object, if it is about one."},
+                {"version_id", &version_id},
+                {"text", &text, "What was found, for people."},
+                {"difference", &difference,
+                 "The word with which `accept` accepts it. Empty: it cannot be accepted."}};
     }
 };
 struct ImportFindingsRequest {
     std::uint64_t number = 0;
     std::uint64_t after = 0;  // the number of findings to skip
-    Fields fields() { return {{"number", &number}, {"after", &after, kOrNull}}; }
+    Fields fields() {
+        return {{"number", &number, "The number of the import. 0: the newest."},
+                {"after", &after, kOrNull}};
+    }
 };
 struct ImportFindingPage {
     std::vector<ImportFinding> findings{};
     std::optional<std::uint64_t> next{};
-    Fields fields() { return {{"findings", &findings}, {"next", &next, kOrNull}}; }
+    Fields fields() {
+        return {{"findings", &findings, "The findings of this page."}, {"next", &next, kOrNull}};
+    }
 };
 runtime::Task<Result<ImportFindingPage>> list_import_findings(TransferCall* node,
                                                               ImportFindingsRequest request);
@@ -265,14 +313,19 @@ struct ImportReportRequest {
     bool as_json = false;
     std::string after{};
     Fields fields() {
-        return {{"number", &number}, {"as_json", &as_json}, {"after", &after, kOrNull}};
+        return {{"number", &number, "The number of the import. 0: the newest."},
+                {"as_json", &as_json, "Write the report as JSON, not as text."},
+                {"after", &after, kOrNull}};
     }
 };
 // The concatenated texts of all pieces form the report.
 struct ImportReportPiece {
     std::string text{};
     std::optional<std::string> next{};
-    Fields fields() { return {{"text", &text}, {"next", &next, kOrNull}}; }
+    Fields fields() {
+        return {{"text", &text, "The texts of all pieces, one after the other, are the report."},
+                {"next", &next, kOrNull}};
+    }
 };
 runtime::Task<Result<ImportReportPiece>> get_import_report(TransferCall* node,
                                                            ImportReportRequest request);

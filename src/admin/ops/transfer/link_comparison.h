@@ -28,8 +28,15 @@ struct LinkDifference {
     // True if it is shown by default, and not only when all differences are requested.
     [[nodiscard]] bool matters() const;
     Fields fields() {
-        return {{"kind", &kind}, {"key", &key},     {"version_id", &version_id},
-                {"text", &text}, {"label", &label}, {"tone", &tone}};
+        return {Field("kind", &kind, "How it differs.")
+                    .values("missing|different|owed|only-there|covers|kept|left-out|replica|lost-"
+                            "here|lost-there|wider|expired|note|unchecked|unchecked-bucket"),
+                {"key", &key, "The key of the object, if it is about one."},
+                {"version_id", &version_id},
+                {"text", &text, "What was found, for people."},
+                {"label", &label, "The kind in words for people."},
+                Field("tone", &tone, "How bad this kind is. `danger` is a fault.")
+                    .values("neutral|warning|danger")};
     }
 };
 
@@ -48,10 +55,10 @@ struct LinkTotals {
     // disabled.
     [[nodiscard]] ReportVerdict verdict(bool is_disabled) const;
     Fields fields() {
-        return {{"equal", &equal},
-                {"equal_bytes", &equal_bytes},
-                {"differences", &differences},
-                {"can_mend", &can_mend}};
+        return {{"equal", &equal, "Versions that the comparison has found equal."},
+                {"equal_bytes", &equal_bytes, "The size of the equal versions."},
+                {"differences", &differences, "How many differences there are, by kind."},
+                {"can_mend", &can_mend, "It may help to offer all versions again."}};
     }
 };
 
@@ -64,8 +71,14 @@ struct LinkComparison {
     std::optional<LinkTotals> totals{};
     std::optional<ReportVerdict> verdict{};  // about `totals`; only on the last page
     Fields fields() {
-        return {{"equal", &equal}, {"equal_bytes", &equal_bytes}, {"differences", &differences},
-                {"next", &next},   {"totals", &totals},           {"verdict", &verdict}};
+        return {
+            {"equal", &equal, "Versions that the comparison has found equal."},
+            {"equal_bytes", &equal_bytes, "The size of the equal versions."},
+            {"differences", &differences, "The differences of this page."},
+            {"next", &next},
+            {"totals", &totals,
+             "The sum of all pages so far, if each request has brought that of the page before."},
+            {"verdict", &verdict, "On the last page: what the totals say."}};
     }
 };
 // `before` holds the totals of the earlier pages, or nullopt if they are not known.

@@ -56,22 +56,26 @@ struct LinkStatus {
         return bucket + " to " + remote + "/" + remote_bucket;
     }
     Fields fields() {
-        return {{"bucket", &bucket},
-                {"remote", &remote},
-                {"remote_bucket", &remote_bucket},
-                {"lag_seconds", &lag_seconds},
-                {"owed", &owed},
-                {"owed_bytes", &owed_bytes},
-                {"failed", &failed},
-                {"copied", &copied},
-                {"skipped", &skipped},
-                {"is_sweeping", &is_sweeping},
-                {"is_disabled", &is_disabled},
-                {"last_arrived", &last_arrived, kOrNull},
-                {"error", &error},
-                {"failing_seconds", &failing_seconds},
-                {"differences", &differences},
-                {"may_differ", &may_differ}};
+        return {
+            {"bucket", &bucket},
+            {"remote", &remote, "The name of the remote."},
+            {"remote_bucket", &remote_bucket, "The bucket there."},
+            {"lag_seconds", &lag_seconds,
+             "How long the oldest version has waited. Failed ones do not count."},
+            {"owed", &owed, "Versions that have not arrived, with the failed ones."},
+            {"owed_bytes", &owed_bytes, "The size of the versions that have not arrived."},
+            {"failed", &failed, "Versions that could not be copied."},
+            {"copied", &copied, "Versions that have arrived."},
+            {"skipped", &skipped, "Versions that were given up."},
+            {"is_sweeping", &is_sweeping,
+             "It still looks for versions to copy, so more may be owed."},
+            {"is_disabled", &is_disabled, "All its rules are disabled, so nothing is copied."},
+            {"last_arrived", &last_arrived, "When the last version arrived.", kOrNull},
+            {"error", &error, "Why nothing arrives. Empty: it does."},
+            {"failing_seconds", &failing_seconds, "How long it has had this error."},
+            {"differences", &differences, "How many differences the last comparison has found."},
+            {"may_differ", &may_differ,
+             "Since then, something has happened here that cannot follow."}};
     }
 };
 
@@ -84,12 +88,12 @@ struct ImportGlance {
     std::uint64_t copied_bytes = 0;
     std::string error{};  // what it waits for
     Fields fields() {
-        return {{"number", &number},
-                {"url", &url},
-                {"stage", &stage},
-                {"copied", &copied},
-                {"copied_bytes", &copied_bytes},
-                {"error", &error}};
+        return {{"number", &number, "The number of the import."},
+                {"url", &url, "The address of the other store."},
+                Field("stage", &stage, "What it is doing.").values("survey|copy|remove|compare"),
+                {"copied", &copied, "Versions that were copied."},
+                {"copied_bytes", &copied_bytes, "The size of the copied versions."},
+                {"error", &error, "What it waits for, or why it has failed."}};
     }
 };
 

@@ -44,21 +44,23 @@ struct RemoteInfo {
     std::uint64_t links = 0;
     std::vector<std::string> accepted{};  // kinds of difference that do not count as faults
     Fields fields() {
-        return {{"name", &name},
-                {"url", &url},
-                {"region", &region},
-                {"virtual_hosted", &virtual_hosted},
-                {"has_ca", &has_ca},
-                {"access_key_id", &access_key_id},
-                {"bytes_per_second", &bytes_per_second},
-                {"created", &created},
-                {"links", &links},
-                {"accepted", &accepted}};
+        return {
+            {"name", &name, "The name of the remote."},
+            {"url", &url, "The address of the other store."},
+            {"region", &region, "The region of the other store. Empty: it is asked."},
+            {"virtual_hosted", &virtual_hosted, "Name the bucket in the host, not in the path."},
+            {"has_ca", &has_ca, "It has its own certificates to trust."},
+            {"access_key_id", &access_key_id, "The id of the key pair for the other store."},
+            {"bytes_per_second", &bytes_per_second,
+             "The highest rate at which it is sent to. 0: no limit."},
+            {"created", &created, "When it was added."},
+            {"links", &links, "How many links use it."},
+            {"accepted", &accepted, "The differences that are no faults. `accept` changes them."}};
     }
 };
 struct RemoteList {
     std::vector<RemoteInfo> remotes{};
-    Fields fields() { return {{"remotes", &remotes}}; }
+    Fields fields() { return {{"remotes", &remotes, "All remotes."}}; }
 };
 runtime::Task<Result<RemoteList>> list_remotes(TransferCall* node, Nothing request);
 
@@ -80,16 +82,22 @@ struct RemoteRequest {
     std::optional<std::vector<std::string>> accept{};
     Caller caller = nullptr;
     Fields fields() {
-        return {{"name", &name, kRequired},
-                {"url", &url, kSecret | kUrl},
-                {"access_key_id", &access_key_id},
-                {"secret_access_key", &secret_access_key, kSecret},
-                {"region", &region},
-                {"ca", &ca, kSecret},
-                {"virtual_hosted", &virtual_hosted},
-                {"bytes_per_second", &bytes_per_second},
-                Field("accept", &accept).one_of(acceptable_of_remotes()),
-                {"session_token", &session_token, kSecret}};
+        return {
+            {"name", &name, "The name of the remote.", kRequired},
+            {"url", &url, "The address of the other store.", kSecret | kUrl},
+            {"access_key_id", &access_key_id, "The id of the key pair for the other store."},
+            {"secret_access_key", &secret_access_key, "The secret of the key pair for it.",
+             kSecret},
+            {"region", &region, "The region of the other store. Empty: it is asked."},
+            {"ca", &ca, "The certificates to trust there, in PEM. Empty: those of the system.",
+             kSecret},
+            {"virtual_hosted", &virtual_hosted, "Name the bucket in the host, not in the path."},
+            {"bytes_per_second", &bytes_per_second,
+             "The highest rate at which it is sent to. 0: no limit."},
+            Field("accept", &accept,
+                  "Further differences that are no faults. `none` first takes the old ones away.")
+                .one_of(acceptable_of_remotes()),
+            {"session_token", &session_token, "The token that goes with temporary keys.", kSecret}};
     }
 };
 // Applies all of the request except its name and its key pair to `remote`. Fails with `kInvalid`.
@@ -99,7 +107,12 @@ struct SavedRemote {
     std::string name{};
     std::string shown_url{};
     std::string warning{};  // it is saved, but does not answer, or refuses the key pair
-    Fields fields() { return {{"name", &name}, {"shown_url", &shown_url}, {"warning", &warning}}; }
+    Fields fields() {
+        return {
+            {"name", &name, "The name of the remote."},
+            {"shown_url", &shown_url, "The address, without what may be secret."},
+            {"warning", &warning, "It is saved, but does not answer, or refuses the key pair."}};
+    }
 };
 runtime::Task<Result<SavedRemote>> add_remote(TransferCall* node, RemoteRequest request);
 runtime::Task<Result<SavedRemote>> set_remote(TransferCall* node, RemoteRequest request);
@@ -111,7 +124,7 @@ Result<proto::Command> plan_remote(const meta::View& view, const transfer::Conte
 struct RemoteName {
     using Listed = RemoteInfo;
     std::string name{};
-    Fields fields() { return {{"name", &name, kRequired}}; }
+    Fields fields() { return {{"name", &name, "The name of the remote.", kRequired}}; }
 };
 runtime::Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request);
 

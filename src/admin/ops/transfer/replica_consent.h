@@ -20,7 +20,10 @@ namespace hamster::admin {
 struct ReplicaConsent {
     std::string user{};    // who may send replicas; empty: nobody
     bool unlocks = false;  // also accept lifted legal holds and shortened GOVERNANCE retention
-    Fields fields() { return {{"user", &user}, {"unlocks", &unlocks}}; }
+    Fields fields() {
+        return {{"user", &user, "Who may send replicas. Empty: nobody."},
+                {"unlocks", &unlocks, "Lifted holds and shortened GOVERNANCE retention follow."}};
+    }
 };
 Result<ReplicaConsent> replica_consent_of(const meta::View& view, const proto::Bucket& bucket);
 

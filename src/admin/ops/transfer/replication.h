@@ -27,8 +27,10 @@ struct LinkChoice {
     std::string remote{};
     std::string remote_bucket{};
     Fields fields() {
-        return {
-            {"bucket", &bucket, kRequired}, {"remote", &remote}, {"remote_bucket", &remote_bucket}};
+        return {{"bucket", &bucket, kRequired},
+                {"remote", &remote, "The name of the remote. Empty: any."},
+                {"remote_bucket", &remote_bucket,
+                 "The bucket there. Empty: any; for a new rule, the one with the same name."}};
     }
 };
 
@@ -37,13 +39,22 @@ struct ReplicationRuleRequest {
     LinkChoice link{};  // without a remote bucket: the one with the same name
     std::string prefix{};
     bool markers = false;  // also replicate delete markers
-    Fields fields() { return {flattened(&link), {"prefix", &prefix}, {"markers", &markers}}; }
+    Fields fields() {
+        return {flattened(&link),
+                {"prefix", &prefix, "Copy only keys that begin so. Empty: all."},
+                {"markers", &markers, "Copy delete markers, too."}};
+    }
 };
 struct AddedReplicationRule {
     std::string id{};
     std::string arn{};
     bool is_hamster = false;  // else the remote makes its own version ids and dates
-    Fields fields() { return {{"id", &id}, {"arn", &arn}, {"is_hamster", &is_hamster}}; }
+    Fields fields() {
+        return {
+            {"id", &id, "The id of the rule."},
+            {"arn", &arn, "The destination, as the rule names it."},
+            {"is_hamster", &is_hamster, "False: the remote makes its own version ids and dates."}};
+    }
 };
 runtime::Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
                                                             ReplicationRuleRequest request);
@@ -51,30 +62,43 @@ runtime::Task<Result<AddedReplicationRule>> add_replication(TransferCall* node,
 struct RemovedReplication {
     std::uint64_t rules = 0;
     std::uint64_t owed = 0;  // pending versions that will not be copied now
-    Fields fields() { return {{"rules", &rules}, {"owed", &owed}}; }
+    Fields fields() {
+        return {{"rules", &rules, "How many rules were removed."},
+                {"owed", &owed, "Versions that will not be copied now."}};
+    }
 };
 runtime::Task<Result<RemovedReplication>> remove_replication(TransferCall* node,
                                                              LinkChoice request);
 
 struct ReplicationQuery {
     std::string bucket{};  // empty: all
-    Fields fields() { return {{"bucket", &bucket}}; }
+    Fields fields() { return {{"bucket", &bucket, "Only this bucket. Empty: all."}}; }
 };
 struct UnreplicatedVersion {
     std::string key{};
     std::string version_id{};
     std::string why{};
-    Fields fields() { return {{"key", &key}, {"version_id", &version_id}, {"why", &why}}; }
+    Fields fields() {
+        return {{"key", &key, "The key of the object."},
+                {"version_id", &version_id},
+                {"why", &why, "Why it cannot be copied."}};
+    }
 };
 struct LinkReport {
     LinkStatus status{};
     std::vector<UnreplicatedVersion> failed_versions{};  // the first ones
-    Fields fields() { return {flattened(&status), {"failed_versions", &failed_versions}}; }
+    Fields fields() {
+        return {flattened(&status),
+                {"failed_versions", &failed_versions, "The first versions that have failed."}};
+    }
 };
 struct ReplicationReport {
     std::vector<LinkReport> links{};  // the oldest first
     std::vector<ReceivingBucket> receiving{};
-    Fields fields() { return {{"links", &links}, {"receiving", &receiving}}; }
+    Fields fields() {
+        return {{"links", &links, "The links, the oldest first."},
+                {"receiving", &receiving, "The buckets that take replicas."}};
+    }
 };
 runtime::Task<Result<ReplicationReport>> get_replication(TransferCall* node,
                                                          ReplicationQuery request);
@@ -85,7 +109,11 @@ struct LinkComparisonRequest {
     LinkChoice link{};
     std::string after{};                 // the `next` of the page before
     std::optional<LinkTotals> totals{};  // those of the page before
-    Fields fields() { return {flattened(&link), {"after", &after, kOrNull}, {"totals", &totals}}; }
+    Fields fields() {
+        return {flattened(&link),
+                {"after", &after, kOrNull},
+                {"totals", &totals, "The `totals` of the page before."}};
+    }
 };
 runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
                                                          LinkComparisonRequest request);
@@ -97,7 +125,12 @@ struct MendRequest {
     // If set, only this key is repaired: it gets a new version with what is current here, or a
     // delete marker.
     std::optional<std::string> uncover{};
-    Fields fields() { return {flattened(&link), {"uncover", &uncover}}; }
+    Fields fields() {
+        return {
+            flattened(&link),
+            {"uncover", &uncover,
+             "Only give this key a new version with what is current here, or a delete marker."}};
+    }
 };
 runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request);
 
@@ -105,12 +138,19 @@ runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest 
 struct FailedVersionsChoice {
     LinkChoice link{};
     std::optional<std::string> key{};  // without it: all that have failed
-    Fields fields() { return {flattened(&link), {"key", &key}}; }
+    Fields fields() {
+        return {flattened(&link),
+                {"key", &key,
+                 "Only the failed versions of this key. Without it: all that have failed."}};
+    }
 };
 struct SkippedVersions {
     std::uint64_t skipped = 0;
     std::uint64_t failed = 0;  // afterwards
-    Fields fields() { return {{"skipped", &skipped}, {"failed", &failed}}; }
+    Fields fields() {
+        return {{"skipped", &skipped, "Versions that were given up."},
+                {"failed", &failed, "Versions that could not be copied."}};
+    }
 };
 runtime::Task<Result<SkippedVersions>> skip_replication(TransferCall* node,
                                                         FailedVersionsChoice request);
@@ -124,8 +164,12 @@ struct ReplicasRequest {
     bool off = false;
     Caller caller = nullptr;
     Fields fields() {
-        return {
-            {"bucket", &bucket, kRequired}, {"user", &user}, {"unlocks", &unlocks}, {"off", &off}};
+        return {{"bucket", &bucket, kRequired},
+                {"user", &user,
+                 "Who may send replicas. Without it: the user `replication`, which is made if need "
+                 "be."},
+                {"unlocks", &unlocks, "Lifted holds and shortened GOVERNANCE retention follow."},
+                {"off", &off, "Take replicas from nobody."}};
     }
 };
 struct AcceptedReplicas {
@@ -134,9 +178,11 @@ struct AcceptedReplicas {
     std::optional<std::string> access_key_id{};
     std::optional<std::string> secret_access_key{};
     Fields fields() {
-        return {{"user", &user},
-                {"access_key_id", &access_key_id},
-                {"secret_access_key", &secret_access_key, kSecret}};
+        return {{"user", &user, "Who may send replicas. Empty: nobody."},
+                {"access_key_id", &access_key_id,
+                 "The id of the user's key pair, if the user was made now."},
+                {"secret_access_key", &secret_access_key,
+                 "The secret of that pair. It cannot be read again.", kSecret}};
     }
 };
 runtime::Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest request);

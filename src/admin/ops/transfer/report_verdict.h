@@ -13,7 +13,12 @@ struct ReportVerdict {
     std::string tone{};   // the severity: ok, info, neutral, warning or danger
     std::string title{};  // without a full stop. It may quote another store
     std::string text{};
-    Fields fields() { return {{"tone", &tone}, {"title", &title}, {"text", &text}}; }
+    Fields fields() {
+        return {Field("tone", &tone, "How good the result is.")
+                    .values("ok|info|neutral|warning|danger"),
+                {"title", &title, "The result in a few words. It may quote another store."},
+                {"text", &text, "More about the result, for people."}};
+    }
 };
 
 }  // namespace hamster::admin
