@@ -77,7 +77,7 @@ Task<Result<std::string>> perform_change(Backend* node, const Operation* operati
     if (!performed) co_return performed;
     node->feed->follow_export();
     if (asked.lacks_record() && !change->is_no_change_by_itself()) {
-        std::string subject = operation->scope == Scope::kNode ? node->facts.name : "";
+        std::string subject = operation->has(kAboutNode) ? node->facts.name : "";
         proto::Caller answered = change->caller(*performed);
         co_await node->feed->operation_notes().note(std::move(answered), std::move(subject));
     }

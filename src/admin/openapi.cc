@@ -310,8 +310,8 @@ void add_traits(const Operation& operation, JsonObject* described) {
         "{} {}",
         operation.has(kSocketOnly) ? "Only the control socket may ask for it."
                                    : fmt::format("Needs the action `{}`.", operation.permission),
-        operation.scope == Scope::kNode ? "It is about the node that is asked."
-                                        : "Any node of the cluster can be asked.");
+        operation.has(kAboutNode) ? "It is about the node that is asked."
+                                  : "Any node of the cluster can be asked.");
     (*described)["x-permission"] = operation.permission;
     (*described)["x-socket-only"] = operation.has(kSocketOnly);
     (*described)["x-changes"] = operation.has(kChanges);

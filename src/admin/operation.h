@@ -1,7 +1,7 @@
-// The table of admin operations. Each row gives an operation's name, HTTP route, required
-// permission, request and response types, and handler. No other code knows a route: the control
-// socket and the admin API dispatch by the table, and the command line looks its requests up in it.
-// The rows are in operation.cc; the messages and handlers are in admin/ops/.
+// Admin operations, as the rest of the program sees them: what each is called, where it is served,
+// who may call it, what it takes and returns, and which function does the work. Each is declared
+// once, beside its handler in admin/ops/ (see declare.h). Nothing else knows a route: the control
+// socket and the admin API dispatch by operations(), and the command line finds its routes there.
 #pragma once
 
 #include <cstddef>
@@ -9,9 +9,12 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/wording/operation_words.h"
 #include "base/result.h"
 #include "runtime/task.h"
 
@@ -29,11 +32,6 @@ using Caller = const s3::Identity*;
 template <class Parts, class Request, class Answer>
 using Handler = runtime::Task<Result<Answer>> (*)(Parts* node, Request request);
 
-enum class Scope : std::uint8_t {
-    kNode,     // it concerns the node that receives the request
-    kCluster,  // any member can serve it
-};
-
 // The traits of an operation; combine them with |.
 inline constexpr unsigned kReads = 0;
 // Each call gets a line in the log, and each successful one a record in the change feed. The
@@ -50,6 +48,8 @@ inline constexpr unsigned kLongAnswer = 1U << 3U;
 inline constexpr unsigned kCanLook = 1U << 4U;
 // It uploads one of many pieces of a file. It is logged only if it fails or returns "done".
 inline constexpr unsigned kPiece = 1U << 5U;
+// It is about the node that gets the request. Other operations are the same at every member.
+inline constexpr unsigned kAboutNode = 1U << 6U;
 
 // A request with raw bytes. They follow its JSON, after a line feed.
 template <class Request>
@@ -77,8 +77,7 @@ struct Operation {
     std::string_view summary;  // one line for people, in the OpenAPI document
     std::string_view method;
     std::string_view path;
-    std::string_view permission;  // an action, as policies write it
-    Scope scope;
+    std::string permission;  // an action, as policies write it
     unsigned traits;
     const Type* request;
     const Type* answer;
@@ -89,6 +88,19 @@ struct Operation {
     // send such an item as the request; its fields that the request type lacks are read-only and
     // ignored.
     const Type* listed = nullptr;
+    std::vector<wording::OperationWords> audit_words{};
+
+    // Replaces the permission, which is admin:NAME by default. Operations share one only if they
+    // are steps of the same task.
+    Operation needs(std::string_view action) &&;
+    // Gives the audit log's sentence, which every operation with kChanges needs. For the arguments,
+    // see wording::OperationWords.
+    Operation logged_as(std::string_view words, std::string_view argument = {},
+                        std::string_view more_words = {}) && {
+        return std::move(*this).logged_in_mode({}, words, argument, more_words);
+    }
+    Operation logged_in_mode(std::string_view mode, std::string_view words,
+                             std::string_view argument = {}, std::string_view more_words = {}) &&;
 
     [[nodiscard]] bool has(unsigned trait) const { return (traits & trait) != 0; }
 };

@@ -115,7 +115,7 @@ Names actions_of_built_in(std::string_view name) {
 
 TEST(Operations, PoliciesKnowTheirActions) {
     const Names known(access::admin_actions().begin(), access::admin_actions().end());
-    EXPECT_EQ(known, actions_without(kSocketOnly)) << "see src/access/admin_actions.cc";
+    EXPECT_EQ(known, actions_without(kSocketOnly)) << "run `make reference`";
 }
 
 TEST(Operations, TheAuditorReadsAllAndChangesNothing) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/minio_forms.h"
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/letters.h"
@@ -419,6 +420,49 @@ Task<Result<Noted>> delete_provider(UsersCall* node, EntityRequest request) {
         TRY(iam::set_issuer(&named, request.name));
         return change.erase(Entity::PROVIDER, named.name());
     });
+}
+
+std::vector<Operation> access_operations() {
+    return {
+        declare_operation("ListPolicies", "GET /v1/policies", kReads | kLongAnswer, list_policies,
+                          "List the policies, and who has them"),
+        declare_operation("PutPolicy", "POST /v1/policies/put", kChanges, put_policy,
+                          "Make or replace a policy")
+            .logged_as("set the policy {}"),
+        declare_operation("DeletePolicy", "POST /v1/policies/delete", kChanges, delete_policy,
+                          "Delete a policy that nobody has")
+            .logged_as("deleted the policy {}"),
+        declare_operation("AttachPolicy", "POST /v1/policies/attach", kChanges, attach_policy,
+                          "Give a policy to a user or a group")
+            .logged_as("gave the policy {}"),
+        declare_operation("DetachPolicy", "POST /v1/policies/detach", kChanges, detach_policy,
+                          "Take a policy from a user or a group")
+            .logged_as("took the policy {} away"),
+        declare_operation("TestPolicies", "POST /v1/policies/test", kReads, test_policies,
+                          "Say whether a user may do something, and why"),
+        declare_operation("ListGroups", "GET /v1/groups", kReads | kLongAnswer, list_groups,
+                          "List the groups, their users and policies"),
+        declare_operation("CreateGroup", "POST /v1/groups/create", kChanges, create_group,
+                          "Make a group of users")
+            .logged_as("created the group {}"),
+        declare_operation("DeleteGroup", "POST /v1/groups/delete", kChanges, delete_group,
+                          "Delete a group that has no users")
+            .logged_as("deleted the group {}"),
+        declare_operation("AddToGroup", "POST /v1/groups/add", kChanges, add_to_group,
+                          "Put a user into a group")
+            .logged_as("filled the group {}", "user", " with {}"),
+        declare_operation("RemoveFromGroup", "POST /v1/groups/remove", kChanges, remove_from_group,
+                          "Take a user out of a group")
+            .logged_as("changed the group {}", "user", " to be without {}"),
+        declare_operation("ListProviders", "GET /v1/providers", kReads | kLongAnswer,
+                          list_providers, "List the OpenID providers"),
+        declare_operation("PutProvider", "POST /v1/providers/put", kChanges, put_provider,
+                          "Accept the tokens of an OpenID provider; its name is its URL")
+            .logged_as("set the provider {}"),
+        declare_operation("DeleteProvider", "POST /v1/providers/delete", kChanges, delete_provider,
+                          "Accept the tokens of a provider no longer")
+            .logged_as("deleted the provider {}"),
+    };
 }
 
 }  // namespace hamster::admin

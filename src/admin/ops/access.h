@@ -186,4 +186,6 @@ struct ProviderRequest {
 runtime::Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request);
 runtime::Task<Result<Noted>> delete_provider(UsersCall* node, EntityRequest request);
 
+std::vector<Operation> access_operations();
+
 }  // namespace hamster::admin

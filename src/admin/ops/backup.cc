@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/metadata_backup.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/wire_text.h"
@@ -54,6 +55,25 @@ std::optional<BackupStatus> backup_status(const meta::View& view) {
                         .objects_rewritten = time_if_set(state.rewritten().since_ms()),
                         .master_key_changed = time_if_set(state.master_key().since_ms()),
                         .secret_changed = time_if_set(state.secret().since_ms())};
+}
+
+std::vector<Operation> backup_operations() {
+    return {
+        declare_operation("StartBackup", "POST /v1/metadata/backup",
+                          kChanges | kSocketOnly | kAfterStart | kAboutNode, start_backup,
+                          "Begin to write a copy of the metadata into the data directory")
+            .needs("admin:BackUpMetadata")
+            .logged_as("began a backup of the metadata"),
+        declare_operation("GetBackup", "POST /v1/metadata/backup/look",
+                          kReads | kSocketOnly | kAfterStart | kAboutNode, get_backup,
+                          "Say whether the copy is written")
+            .needs("admin:BackUpMetadata"),
+        declare_operation("NoteBackupKept", "POST /v1/metadata/backup/kept",
+                          kChanges | kSocketOnly | kAfterStart | kAboutNode, note_backup_kept,
+                          "Record that the copy was taken out")
+            .needs("admin:BackUpMetadata")
+            .logged_as("took a backup of the metadata out"),
+    };
 }
 
 }  // namespace hamster::admin

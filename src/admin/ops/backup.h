@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "admin/operation.h"
 #include "proto/records.pb.h"
@@ -77,5 +78,7 @@ struct BackupStatus {
 };
 // Returns nullopt if no backup is known.
 std::optional<BackupStatus> backup_status(const meta::View& view);
+
+std::vector<Operation> backup_operations();
 
 }  // namespace hamster::admin

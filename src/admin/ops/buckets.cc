@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/dispatch.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
@@ -227,6 +228,19 @@ runtime::Task<Result<Nothing>> delete_bucket(Call* node, BucketToDelete request)
     CO_TRY_ASSIGN(proto::Command command, buckets::plan_deletion(*node, viewed, request.bucket));
     CO_TRY(co_await buckets::commit_or_explain(node, std::move(command)));
     co_return Nothing{};
+}
+
+std::vector<Operation> buckets_operations() {
+    return {
+        declare_operation("ListBuckets", "POST /v1/buckets", kReads | kLongAnswer | kAfterStart,
+                          list_buckets, "List buckets, and say where applications reach them"),
+        declare_operation("CreateBucket", "POST /v1/buckets/create", kChanges | kAfterStart,
+                          create_bucket, "Make a bucket, with your rights in S3")
+            .logged_as("created the bucket {}"),
+        declare_operation("DeleteBucket", "POST /v1/buckets/delete", kChanges | kAfterStart,
+                          delete_bucket, "Delete an empty bucket, with your rights in S3")
+            .logged_as("deleted the bucket {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -12,6 +12,7 @@
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
@@ -92,5 +93,7 @@ struct BucketToDelete {
 };
 // Only a bucket without any version is deleted.
 runtime::Task<Result<Nothing>> delete_bucket(Call* node, BucketToDelete request);
+
+std::vector<Operation> buckets_operations();
 
 }  // namespace hamster::admin

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/root_pairs.h"
@@ -166,6 +167,19 @@ Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair reques
                                                  std::move(pair)));
     co_await outwait_old_links(node, request.access_key_id);
     co_return ChosenKey{request.name, request.access_key_id};
+}
+
+std::vector<Operation> chosen_pairs_operations() {
+    return {
+        declare_operation("CreateUserWithPair", "POST /v1/users/create-with-pair", kChanges,
+                          create_user_with_pair, "Make a user with a key pair that exists already")
+            .needs("admin:CreateUser")
+            .logged_as("created the user {}"),
+        declare_operation("CreateKeyWithPair", "POST /v1/keys/create-with-pair", kChanges,
+                          create_key_with_pair, "Give a user a key pair that exists already")
+            .needs("admin:CreateKey")
+            .logged_as("created an access key of {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -9,6 +9,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "admin/operation.h"
 #include "iam/keys.h"
@@ -77,5 +78,7 @@ runtime::Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* nod
 
 runtime::Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request);
 runtime::Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request);
+
+std::vector<Operation> chosen_pairs_operations();
 
 }  // namespace hamster::admin

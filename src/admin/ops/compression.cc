@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/settings.h"
 #include "keys/key_ring.h"
 #include "meta/view/compression.h"
@@ -75,6 +76,17 @@ Task<Result<CompressionState>> set_compression(KeysCall* node, CompressionReques
     CompressionQuery query{std::move(request.bucket)};
     auto state = co_await get_compression(node, std::move(query));
     co_return state;
+}
+
+std::vector<Operation> compression_operations() {
+    return {
+        declare_operation("GetCompression", "POST /v1/compression", kReads | kAfterStart,
+                          get_compression,
+                          "Show which new objects of a bucket or of the cluster are compressed"),
+        declare_operation("SetCompression", "POST /v1/compression/set", kChanges | kAfterStart,
+                          set_compression, "Compress new objects of a bucket or of the cluster")
+            .logged_as("set the compression of the bucket {}", "mode", " to {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -7,9 +7,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
@@ -55,5 +57,7 @@ struct CompressionRequest {
     }
 };
 runtime::Task<Result<CompressionState>> set_compression(KeysCall* node, CompressionRequest request);
+
+std::vector<Operation> compression_operations();
 
 }  // namespace hamster::admin

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/declare.h"
 #include "base/node_names.h"
 #include "cluster/membership/copy_guard.h"
 #include "feed/export/held_back.h"
@@ -102,6 +103,15 @@ Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing /*request*/)
     if (answer.was_copy) answer.not_told = co_await tell_members_of_move(node->cluster);
     CO_TRY(co_await guard->confirm_move());
     co_return answer;
+}
+
+std::vector<Operation> copies_operations() {
+    return {
+        declare_operation("ConfirmMove", "POST /v1/confirm-move", kChanges | kAfterStart,
+                          confirm_move,
+                          "Say that this store takes the place of the one that it was copied from")
+            .logged_as("confirmed that this store takes the place of the original"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "admin/call.h"
+#include "admin/operation.h"
 #include "admin/ops/status.h"
 
 namespace hamster::admin {
@@ -30,5 +31,7 @@ struct ConfirmedMove {
     }
 };
 runtime::Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing request);
+
+std::vector<Operation> copies_operations();
 
 }  // namespace hamster::admin

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "cluster/cluster.h"
 #include "keys/key_ring.h"
@@ -45,6 +46,16 @@ Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest reques
     co_return Encryption{.on = rule && rule->is_on(),
                          .running = now.is_running,
                          .left = WorkLeft{now.bytes_at_start, now.left.blobs, now.left.bytes}};
+}
+
+std::vector<Operation> encryption_operations() {
+    return {
+        declare_operation(
+            "SetEncryption", "POST /v1/encryption", kChanges | kCanLook | kAfterStart,
+            set_encryption,
+            "Encrypt all objects. `do`: on or off for new ones; existing, look or stop for older")
+            .logged_as("set the encryption of all objects"),
+    };
 }
 
 }  // namespace hamster::admin

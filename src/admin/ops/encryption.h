@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "admin/operation.h"
 #include "admin/ops/layout.h"
@@ -34,5 +35,7 @@ struct Encryption {
     }
 };
 runtime::Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest request);
+
+std::vector<Operation> encryption_operations();
 
 }  // namespace hamster::admin

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/declare.h"
 
 namespace hamster::admin {
 
@@ -14,6 +15,17 @@ runtime::Task<Result<HistoryAnswer>> resolve_history(HistoryCall* node, ResolveR
         CO_TRY(node->histories->begin(std::move(request), node->caller()));
     }
     co_return node->histories->report();
+}
+
+std::vector<Operation> history_operations() {
+    return {
+        declare_operation(
+            "ResolveHistory", "POST /v1/history",
+            kChanges | kSocketOnly | kAfterStart | kCanLook | kLongAnswer | kAboutNode,
+            resolve_history,
+            "List, restore or discard what only a second history of the metadata has")
+            .logged_as("asked to restore or discard a second history"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "admin/call.h"
+#include "admin/operation.h"
 #include "admin/ops/feed/events.h"
 #include "admin/ops/status.h"
 
@@ -116,5 +117,7 @@ struct HistoryCall : Call {
 };
 
 runtime::Task<Result<HistoryAnswer>> resolve_history(HistoryCall* node, ResolveRequest request);
+
+std::vector<Operation> history_operations();
 
 }  // namespace hamster::admin

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "admin/declare.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
 #include "cluster/layout/layout_keeper.h"
@@ -179,6 +180,25 @@ Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request) 
     const MemberRows& members = node->cluster->roster().nodes();
     co_return NewProfile{.info = described(members, set, usable_on(members, set)),
                          .chosen = request.profile != "auto"};
+}
+
+std::vector<Operation> layout_operations() {
+    return {
+        declare_operation("DrainNode", "POST /v1/cluster/drain", kChanges, drain_node,
+                          "Begin to move all shards off a node")
+            .logged_as("began to drain the node {}"),
+        declare_operation("UndrainNode", "POST /v1/cluster/undrain", kChanges, undrain_node,
+                          "Cancel a drain")
+            .logged_as("stopped draining the node {}"),
+        declare_operation(
+            "Optimize", "POST /v1/cluster/optimize", kChanges | kCanLook, optimize,
+            "Store older objects in the profile of new ones. `do`: start, look or stop")
+            .logged_as("began to store older objects in the profile of new ones")
+            .logged_in_mode("stop", "stopped storing older objects in the profile of new ones"),
+        declare_operation("SetProfile", "POST /v1/cluster/profile", kChanges, set_profile,
+                          "Choose the profile of new objects: k+m, or auto")
+            .logged_as("chose the profile of new objects"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -241,4 +241,6 @@ struct NewProfile {
 };
 runtime::Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request);
 
+std::vector<Operation> layout_operations();
+
 }  // namespace hamster::admin

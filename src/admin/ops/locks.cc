@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/dates.h"
 #include "meta/schema/held_buckets.h"
@@ -210,6 +211,24 @@ Task<Result<DatesReset>> reset_dates(Call* node, TimeRequest request) {
         .seconds_back = meta::earlier_by(after.dates.offset_ms(), before.dates.offset_ms()) / 1000,
         .seconds_ahead = meta::earlier_by(date_ms, node->metadata->clocks_now()) / 1000,
         .lock_buckets = std::move(listed)};
+}
+
+std::vector<Operation> locks_operations() {
+    return {
+        declare_operation("GetRetentionReport", "POST /v1/retention", kReads | kLongAnswer,
+                          get_retention_report, "List what is locked in a bucket"),
+        declare_operation("GetBucketHold", "POST /v1/retention/hold", kReads, get_bucket_hold,
+                          "Say whether a bucket is held because the metadata went back"),
+        declare_operation("ReleaseBucket", "POST /v1/retention/release", kChanges | kSocketOnly,
+                          release_bucket, "Let versions of a held bucket be deleted again")
+            .logged_as("let versions of the bucket {} be deleted again"),
+        declare_operation("AcceptTime", "POST /v1/time/accept", kChanges | kSocketOnly, accept_time,
+                          "Let locks count time that the clocks leapt over")
+            .logged_as("let locks count time that the clocks have leapt over"),
+        declare_operation("ResetDates", "POST /v1/time/reset", kChanges | kSocketOnly, reset_dates,
+                          "Set dates back after a clock was ahead")
+            .logged_as("set the dates back"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -170,4 +170,6 @@ struct DatesReset {
 // if a restore is running, or if locks have already counted beyond `time`.
 runtime::Task<Result<DatesReset>> reset_dates(Call* node, TimeRequest request);
 
+std::vector<Operation> locks_operations();
+
 }  // namespace hamster::admin

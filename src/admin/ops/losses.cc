@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/wire_text.h"
 #include "base/encoding.h"
 #include "reconcile/losses/losses.h"
@@ -107,6 +108,27 @@ Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request)
                   co_await node->reconciler->losses().go_on(request.session, request.offset,
                                                             std::move(request.payload)));
     co_return shown_step(step);
+}
+
+std::vector<Operation> losses_operations() {
+    return {
+        declare_operation("ListLosses", "POST /v1/losses", kReads | kAfterStart, list_losses,
+                          "List the lost versions that were put back or accepted"),
+        declare_operation("AcceptLoss", "POST /v1/losses/accept",
+                          kChanges | kSocketOnly | kAfterStart, accept_loss,
+                          "Go on without a lost version")
+            .logged_as("gave up a lost version"),
+        declare_operation("BeginPutBack", "POST /v1/losses/put-back",
+                          kChanges | kSocketOnly | kAfterStart | kAboutNode, begin_put_back,
+                          "Begin to put a lost version back from a copy")
+            .needs("admin:PutBack")
+            .logged_as("began to put back a lost version"),
+        declare_operation("PutBackPiece", "POST /v1/losses/piece",
+                          kChanges | kSocketOnly | kPiece | kAfterStart | kAboutNode,
+                          put_back_piece, "Send the piece of the copy that the node wants next")
+            .needs("admin:PutBack")
+            .logged_as("put back a lost version"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -116,4 +116,6 @@ struct PieceRequest {
 };
 runtime::Task<Result<PutBackStep>> put_back_piece(RepairCall* node, PieceRequest request);
 
+std::vector<Operation> losses_operations();
+
 }  // namespace hamster::admin

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
@@ -167,6 +168,27 @@ Task<Result<Nothing>> disable_master_key(KeysCall* node, MasterKeyRequest reques
 
 Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyRequest request) {
     return set_key_disabled(node, request.name, false);
+}
+
+std::vector<Operation> master_keys_operations() {
+    return {
+        declare_operation("ListMasterKeys", "GET /v1/master-keys",
+                          kReads | kAfterStart | kLongAnswer, list_master_keys,
+                          "List the master keys, and how much they encrypt"),
+        declare_operation("CreateMasterKey", "POST /v1/master-keys/create", kChanges | kAfterStart,
+                          create_master_key, "Make a key with which clients can encrypt objects")
+            .logged_as("created the master key {}"),
+        declare_operation("RotateMasterKey", "POST /v1/master-keys/rotate", kChanges | kAfterStart,
+                          rotate_master_key,
+                          "Begin to replace a master key; the cluster's own has an empty name")
+            .logged_as("rotated the master key {}"),
+        declare_operation("DisableMasterKey", "POST /v1/master-keys/disable",
+                          kChanges | kAfterStart, disable_master_key, "Refuse to use a master key")
+            .logged_as("disabled the master key {}"),
+        declare_operation("EnableMasterKey", "POST /v1/master-keys/enable", kChanges | kAfterStart,
+                          enable_master_key, "Use a master key again")
+            .logged_as("enabled the master key {}"),
+    };
 }
 
 }  // namespace hamster::admin

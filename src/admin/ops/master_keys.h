@@ -79,4 +79,6 @@ struct RotateKeyRequest {
 };
 runtime::Task<Result<Nothing>> rotate_master_key(KeysCall* node, RotateKeyRequest request);
 
+std::vector<Operation> master_keys_operations();
+
 }  // namespace hamster::admin

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/dispatch.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
@@ -120,6 +121,23 @@ Task<Result<Removal>> remove_node(ClusterCall* node, RemoveRequest request) {
         if (!loss.needed.empty()) lost.question->needed = loss.needed;
     }
     co_return Removal{.lost = std::move(lost)};
+}
+
+std::vector<Operation> members_operations() {
+    return {
+        declare_operation("CreateJoinToken", "POST /v1/cluster/token", kChanges, create_join_token,
+                          "Make a token with which one new node can join")
+            .logged_as("made a token with which a node can join"),
+        declare_operation("CanStopNode", "POST /v1/cluster/can-stop", kReads, can_stop_node,
+                          "Say whether a node, a host or a zone can be stopped safely"),
+        declare_operation("TransferLeadership", "POST /v1/cluster/transfer", kChanges,
+                          transfer_leadership,
+                          "Make another voter the leader; with an empty name, the leader chooses")
+            .logged_as("handed the leadership over", "node", " to {}"),
+        declare_operation("RemoveNode", "POST /v1/cluster/remove", kChanges, remove_node,
+                          "Take a drained node out of the cluster for good")
+            .logged_as("removed the node {}"),
+    };
 }
 
 }  // namespace hamster::admin

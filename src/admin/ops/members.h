@@ -152,4 +152,6 @@ struct Removal {
 };
 runtime::Task<Result<Removal>> remove_node(ClusterCall* node, RemoveRequest request);
 
+std::vector<Operation> members_operations();
+
 }  // namespace hamster::admin

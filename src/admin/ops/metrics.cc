@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/metrics/recorder.h"
 #include "admin/metrics/totals.h"
 #include "admin/ops/ask_members.h"
@@ -72,6 +73,17 @@ Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node, HistoryReque
                                                         runtime::WorkKind::kComputes);
     all.time = base::iso8601(node->metadata->clocks_now());
     co_return all;
+}
+
+std::vector<Operation> metrics_operations() {
+    return {
+        declare_operation("GetMetrics", "POST /v1/metrics", kReads | kAfterStart | kLongAnswer,
+                          get_metrics, "Show the metrics of all nodes"),
+        declare_operation("GetMetricsHistory", "POST /v1/metrics/history",
+                          kReads | kAfterStart | kLongAnswer, get_metrics_history,
+                          "Show the main series of up to a day")
+            .needs("admin:GetMetrics"),
+    };
 }
 
 }  // namespace hamster::admin

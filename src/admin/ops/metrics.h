@@ -141,4 +141,6 @@ struct HistoryRequest {
 runtime::Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node,
                                                           HistoryRequest request);
 
+std::vector<Operation> metrics_operations();
+
 }  // namespace hamster::admin

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "access/public.h"
+#include "admin/declare.h"
 #include "admin/dispatch.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/units.h"
@@ -321,6 +322,16 @@ runtime::Task<Result<Publication>> publish_bucket(Call* node, PublishRequest req
         if (!committed) co_return fail(committed.error(), "it is not finished, so ask again");
     }
     co_return outcome;
+}
+
+std::vector<Operation> publish_operations() {
+    return {
+        declare_operation(
+            "Publish", "POST /v1/publish", kChanges | kCanLook | kAfterStart, publish_bucket,
+            "Make a bucket a public website, with your rights in S3. `do`: on, off or look")
+            .logged_as("published the bucket {} as a website")
+            .logged_in_mode("off", "stopped publishing the bucket {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -11,6 +11,7 @@
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
@@ -75,5 +76,7 @@ struct Publication {
 // withdrawn by the first, so an interrupted run leaves no half-configured bucket public. The next
 // run completes the change.
 runtime::Task<Result<Publication>> publish_bucket(Call* node, PublishRequest request);
+
+std::vector<Operation> publish_operations();
 
 }  // namespace hamster::admin

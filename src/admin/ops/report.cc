@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/declare.h"
 #include "admin/ops/ask_members.h"
 #include "admin/ops/redaction.h"
 #include "base/encoding.h"
@@ -91,6 +92,13 @@ Task<Result<BugReport>> get_report(WholeCall* node, Nothing /*request*/) {
     auto finished =
         co_await runtime::run_blocking(&node->control->pool, finish, runtime::WorkKind::kComputes);
     co_return finished;
+}
+
+std::vector<Operation> report_operations() {
+    return {
+        declare_operation("GetReport", "GET /v1/report", kReads | kAfterStart | kLongAnswer,
+                          get_report, "Gather what a bug report needs from all nodes"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -59,4 +59,6 @@ runtime::Task<Result<BugReport>> get_report(WholeCall* node, Nothing request);
 // Serves the RPC cluster::kReport, with which another node collects this node's part.
 runtime::Task<Result<std::string>> answer_report(Backend* node);
 
+std::vector<Operation> report_operations();
+
 }  // namespace hamster::admin

@@ -1,5 +1,6 @@
 #include "admin/ops/rotation.h"
 
+#include "admin/declare.h"
 #include "cluster/cluster.h"
 
 namespace hamster::admin {
@@ -38,6 +39,19 @@ Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing /*request
         answer.waits_for.assign(waits.begin(), waits.end());
     }
     co_return answer;
+}
+
+std::vector<Operation> rotation_operations() {
+    return {
+        declare_operation("RotateSecret", "POST /v1/rotate-secret", kChanges, rotate_secret,
+                          "Begin to replace the secret of the cluster")
+            .logged_as("began to replace the cluster secret"),
+        declare_operation("RotateCa", "POST /v1/rotate-ca", kChanges, rotate_ca,
+                          "Begin to give all nodes certificates of a new CA")
+            .logged_as("began to replace the CA of the cluster"),
+        declare_operation("GetRotation", "GET /v1/rotation", kReads, get_rotation,
+                          "Say how far the rotation of the secret or the CA is"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -31,4 +31,6 @@ struct RotationProgress {
 };
 runtime::Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing request);
 
+std::vector<Operation> rotation_operations();
+
 }  // namespace hamster::admin

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/feed/feed_settings.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/retention_limit.h"
@@ -163,6 +164,15 @@ Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node, Setting
             co_return fail(Code::kConflict, answer.detail());
         }
     }
+}
+
+std::vector<Operation> settings_operations() {
+    return {
+        declare_operation("GetSettings", "GET /v1/settings", kReads, get_settings,
+                          "Show what holds for the whole cluster"),
+        declare_operation("SetSetting", "POST /v1/settings/set", kChanges, set_setting,
+                          "Change what holds for the whole cluster"),
+    };
 }
 
 }  // namespace hamster::admin

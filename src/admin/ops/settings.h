@@ -104,4 +104,6 @@ using SettingsChange = std::function<Result<void>(const meta::View&, proto::Clus
 runtime::Task<Result<proto::ClusterSettings>> change_cluster_settings(Call* node,
                                                                       SettingsChange change);
 
+std::vector<Operation> settings_operations();
+
 }  // namespace hamster::admin

@@ -6,6 +6,7 @@
 #include "admin/alarms/assessment.h"
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/copies.h"
 #include "admin/ops/history.h"
@@ -257,6 +258,16 @@ Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
 
 Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing /*request*/) {
     co_return Scrub{node->reconciler->scrub_now()};
+}
+
+std::vector<Operation> status_operations() {
+    return {
+        declare_operation("GetStatus", "GET /v1/status", kReads | kAfterStart | kAboutNode,
+                          get_status, "Show the alarms, the cluster and this node"),
+        declare_operation("StartScrub", "POST /v1/scrub", kChanges | kAfterStart | kAboutNode,
+                          start_scrub, "Begin to verify everything that is stored on this node")
+            .logged_as("began to verify the disk of the node {}"),
+    };
 }
 
 }  // namespace hamster::admin

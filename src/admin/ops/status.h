@@ -258,4 +258,6 @@ struct Scrub {
 };
 runtime::Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing request);
 
+std::vector<Operation> status_operations();
+
 }  // namespace hamster::admin

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "reconcile/losses/risk_survey.h"
 #include "reconcile/reconciler.h"
 
@@ -58,6 +59,13 @@ Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest req
         page.next = ObjectCursor{next->bucket, next->key, next->version.hex()};
     }
     co_return page;
+}
+
+std::vector<Operation> unsafe_objects_operations() {
+    return {
+        declare_operation("ListUnsafeObjects", "POST /v1/objects/unsafe", kReads,
+                          list_unsafe_objects, "List objects that are at risk or lost"),
+    };
 }
 
 }  // namespace hamster::admin

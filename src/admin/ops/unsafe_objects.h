@@ -67,4 +67,6 @@ struct UnsafePage {
 };
 runtime::Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest request);
 
+std::vector<Operation> unsafe_objects_operations();
+
 }  // namespace hamster::admin

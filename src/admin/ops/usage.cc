@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/wire_text.h"
 #include "admin/usage_survey.h"
@@ -267,6 +268,25 @@ Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request) {
     change.remove.reserve(kLimitFields.size());
     for (const LimitField& field : kLimitFields) change.remove.emplace_back(field.name);
     return set_quota(node, std::move(change));
+}
+
+std::vector<Operation> usage_operations() {
+    return {
+        declare_operation("ListBucketUsage", "POST /v1/usage/buckets", kReads | kLongAnswer,
+                          list_bucket_usage, "List what each bucket holds")
+            .needs("admin:ListUsage"),
+        declare_operation("ListOwnerUsage", "POST /v1/usage/owners", kReads | kLongAnswer,
+                          list_owner_usage, "List what each owner holds")
+            .needs("admin:ListUsage"),
+        declare_operation("ListQuotas", "POST /v1/quotas", kReads | kLongAnswer, list_quotas,
+                          "List the quotas, and how much of each is used"),
+        declare_operation("SetQuota", "POST /v1/quotas/set", kChanges, set_quota,
+                          "Set or remove limits. `of`: bucket or user")
+            .logged_as("set the quota of {}"),
+        declare_operation("ClearQuota", "POST /v1/quotas/clear", kChanges, clear_quota,
+                          "Take all limits of a bucket or a user away")
+            .logged_as("removed the quota of {}"),
+    };
 }
 
 }  // namespace hamster::admin

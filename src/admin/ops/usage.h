@@ -168,4 +168,6 @@ struct QuotaChange {
 runtime::Task<Result<QuotaInfo>> set_quota(Call* node, QuotaChange request);
 runtime::Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request);
 
+std::vector<Operation> usage_operations();
+
 }  // namespace hamster::admin

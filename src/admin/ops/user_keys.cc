@@ -4,6 +4,7 @@
 #include <map>
 #include <tuple>
 
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
@@ -99,6 +100,18 @@ runtime::Task<Result<Nothing>> rename_key(Call* node, KeyRenaming request) {
             TRY(iam::plan_key_name(view, request.access_key_id, request.key_name, command));
             return Nothing{};
         });
+}
+
+std::vector<Operation> user_keys_operations() {
+    return {
+        declare_operation("ListKeys", "POST /v1/keys", kReads | kLongAnswer, list_user_keys,
+                          "List keys, with their names and when they were last used")
+            .needs("admin:ListUsers"),
+        declare_operation("RenameKey", "POST /v1/keys/rename", kChanges, rename_key,
+                          "Give a key another name, or none")
+            .needs("admin:CreateKey")
+            .logged_as("renamed an access key", "access_key_id", ", {}"),
+    };
 }
 
 }  // namespace hamster::admin

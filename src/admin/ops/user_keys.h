@@ -90,4 +90,6 @@ struct KeyRenaming {
 };
 runtime::Task<Result<Nothing>> rename_key(Call* node, KeyRenaming request);
 
+std::vector<Operation> user_keys_operations();
+
 }  // namespace hamster::admin

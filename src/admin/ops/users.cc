@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/metadata_calls.h"
@@ -208,6 +209,39 @@ Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest requ
     }
     co_return fail(Code::kConflict,
                    "these keys keep making others: disable their users, and try again");
+}
+
+std::vector<Operation> users_operations() {
+    return {
+        declare_operation("ListUsers", "GET /v1/users", kReads | kLongAnswer, list_users,
+                          "List users and their keys"),
+        declare_operation("CreateUser", "POST /v1/users/create", kChanges, create_user,
+                          "Make a user with a key pair")
+            .logged_as("created the user {}"),
+        declare_operation("DisableUser", "POST /v1/users/disable", kChanges, disable_user,
+                          "Refuse a user's requests")
+            .logged_as("disabled the user {}"),
+        declare_operation("EnableUser", "POST /v1/users/enable", kChanges, enable_user,
+                          "Accept a user's requests again")
+            .logged_as("enabled the user {}"),
+        declare_operation("DeleteUser", "POST /v1/users/delete", kChanges, delete_user,
+                          "Delete a user and all keys of the user")
+            .logged_as("deleted the user {}"),
+        declare_operation("CreateKey", "POST /v1/keys/create", kChanges, create_key,
+                          "Make another key pair for a user")
+            .logged_as("created an access key of {}"),
+        declare_operation("CreateLimitedKey", "POST /v1/keys/create-limited", kChanges,
+                          create_limited_key, "Make a key pair with a policy or an end")
+            .needs("admin:CreateKey")
+            .logged_as("created an access key of {}"),
+        declare_operation("RevokeKey", "POST /v1/keys/revoke", kChanges, revoke_key,
+                          "Delete one key pair")
+            .logged_as("deleted an access key", "access_key_id", ", {}"),
+        declare_operation("RevokeKeyWithMade", "POST /v1/keys/revoke-with-made", kChanges,
+                          revoke_key_with_made, "Delete a key pair, and all that were made with it")
+            .needs("admin:RevokeKey")
+            .logged_as("deleted the access keys that were made", "access_key_id", " with {}"),
+    };
 }
 
 }  // namespace hamster::admin

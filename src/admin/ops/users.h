@@ -153,4 +153,6 @@ runtime::Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeReq
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
                               std::uint64_t now_ms, proto::Command* command);
 
+std::vector<Operation> users_operations();
+
 }  // namespace hamster::admin

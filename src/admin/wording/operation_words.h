@@ -1,6 +1,5 @@
-// The phrases with which the audit log describes each admin operation to people. They are used when
-// the kind of the audit record has no more specific wording (records.h). A test checks this table
-// against the table of operations. No I/O.
+// The audit log's sentence for an admin operation, or for a command that the cluster proposes by
+// itself. It is used where the kind of the record has no better one. Does no I/O.
 #pragma once
 
 #include <string_view>
@@ -8,15 +7,16 @@
 namespace hamster::admin::wording {
 
 struct OperationWords {
-    std::string_view operation;
-    std::string_view words;  // {} stands for the subject of the operation
-    // If the request had this argument, `more_words` is appended, with the argument's value for {}.
+    // They hold for a request whose argument `do` has this value, or with "off" for one that has
+    // that switch. Empty: for all other requests.
+    std::string_view mode;
+    std::string_view words;  // {} stands for what the operation was about
+    // If the request had `argument`, `more_words` follow, with its value in place of their {}.
     std::string_view argument = {};
     std::string_view more_words = {};
 };
 
-// Returns null if the operation has no phrase. `mode` is the request's argument `do`, or "off" if
-// the request has that switch.
+// Returns null if there are none, as for an operation of a later release.
 const OperationWords* words_of_operation(std::string_view operation, std::string_view mode);
 
 }  // namespace hamster::admin::wording

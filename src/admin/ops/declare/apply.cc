@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/declare.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/declare/plan.h"
 #include "admin/ops/encryption.h"
@@ -196,6 +197,14 @@ Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest reques
         co_return std::unexpected(error_of_faults(request.source, file.faults));
     auto applied = co_await apply_declaration(node, &file.declaration, std::move(request));
     co_return applied;
+}
+
+std::vector<Operation> apply_operations() {
+    return {
+        declare_operation("Apply", "POST /v1/declaration/apply",
+                          kChanges | kAfterStart | kLongAnswer, apply_file,
+                          "Make the store match a declaration"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -91,4 +91,6 @@ runtime::Task<Result<AppliedDeclaration>> apply_declaration(
 // Returns a `kInvalid` error with one line for each fault.
 Error error_of_faults(const std::string& source, std::vector<transfer::DeclarationFault> faults);
 
+std::vector<Operation> apply_operations();
+
 }  // namespace hamster::admin

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "admin/backend.h"
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/declare/plan.h"
 #include "admin/ops/metadata_calls.h"
@@ -85,6 +86,15 @@ runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
     };
     auto answer = co_await read_on_pool<ExportedDeclaration>(node, std::move(read));
     co_return answer;
+}
+
+std::vector<Operation> export_operations() {
+    return {
+        declare_operation("ExportDeclaration", "POST /v1/declaration", kReads | kLongAnswer,
+                          export_declaration,
+                          "Write buckets, users and settings as a file, without secrets. Needs all "
+                          "admin actions"),
+    };
 }
 
 }  // namespace hamster::admin

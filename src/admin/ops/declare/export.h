@@ -27,4 +27,6 @@ struct ExportedDeclaration {
 runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
                                                               DeclarationQuestion request);
 
+std::vector<Operation> export_operations();
+
 }  // namespace hamster::admin

@@ -6,6 +6,7 @@
 
 #include "admin/alarms/alarm_watch.h"
 #include "admin/backend.h"
+#include "admin/declare.h"
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/disks/disk_names.h"
 #include "admin/ops/disks/own_disks.h"
@@ -170,6 +171,35 @@ Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request
     }
     CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, owner, std::move(order)));
     co_return std::move(outcome.accepted);
+}
+
+std::vector<Operation> disks_operations() {
+    return {
+        declare_operation("AcceptDisk", "POST /v1/disk/accept", kChanges | kAfterStart | kAboutNode,
+                          accept_disk,
+                          "Take a disk as healthy, as it is now; try it again if it is down")
+            .logged_as("took a disk as healthy"),
+        declare_operation("ListDisks", "POST /v1/disks", kReads | kLongAnswer | kAfterStart,
+                          list_disks, "Show the disks of all nodes"),
+        declare_operation("ListFreePaths", "POST /v1/disks/free", kReads | kAfterStart,
+                          list_free_paths,
+                          "Show the empty directories that can become disks of a node")
+            .needs("admin:ListDisks"),
+        declare_operation("AddDisk", "POST /v1/disks/add", kChanges | kAfterStart, add_disk,
+                          "Give a node another disk"),
+        declare_operation("ReplaceDisk", "POST /v1/disks/replace", kChanges | kAfterStart,
+                          replace_disk, "Add a disk that takes the place of another one")
+            .logged_as("began to replace a disk"),
+        declare_operation("DrainDisk", "POST /v1/disks/drain", kChanges | kAfterStart, drain_disk,
+                          "Begin to move all shards off a disk")
+            .logged_as("began to drain a disk"),
+        declare_operation("UndrainDisk", "POST /v1/disks/undrain", kChanges | kAfterStart,
+                          undrain_disk, "Cancel the drain of a disk")
+            .logged_as("stopped draining a disk"),
+        declare_operation("RemoveDisk", "POST /v1/disks/remove", kChanges | kAfterStart,
+                          remove_disk, "Take a drained or rebuilt disk out of its node for good")
+            .logged_as("removed a disk"),
+    };
 }
 
 }  // namespace hamster::admin

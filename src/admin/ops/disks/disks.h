@@ -245,4 +245,6 @@ struct AcceptedDisk {
 // Overrules the node's verdict that a disk is dying or has failed.
 runtime::Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request);
 
+std::vector<Operation> disks_operations();
+
 }  // namespace hamster::admin

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/feed/events.h"
 #include "base/encoding.h"
 #include "base/letters.h"
@@ -281,6 +282,22 @@ Task<Result<AuditExportState>> stop_audit_export(FeedCall* node, Nothing request
     auto state =
         co_await replace_export(node, std::move(old), std::move(target), std::move(secrets));
     co_return state;
+}
+
+std::vector<Operation> audit_export_operations() {
+    return {
+        declare_operation("GetAuditExport", "GET /v1/audit/export", kReads | kAfterStart,
+                          get_audit_export,
+                          "Show where the audit log is exported to, how far, and the public key"),
+        declare_operation("SetAuditExport", "POST /v1/audit/export/set", kChanges | kAfterStart,
+                          set_audit_export,
+                          "Test a locked bucket, and export the audit log to it from now on")
+            .logged_as("set up the audit export", "bucket", " to the bucket {}"),
+        declare_operation("StopAuditExport", "POST /v1/audit/export/off", kChanges | kAfterStart,
+                          stop_audit_export, "Stop the export of the audit log")
+            .needs("admin:SetAuditExport")
+            .logged_as("switched the audit export off"),
+    };
 }
 
 }  // namespace hamster::admin

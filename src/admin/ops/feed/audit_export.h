@@ -114,4 +114,6 @@ runtime::Task<Result<AuditExportState>> set_audit_export(FeedCall* node,
 
 runtime::Task<Result<AuditExportState>> stop_audit_export(FeedCall* node, Nothing request);
 
+std::vector<Operation> audit_export_operations();
+
 }  // namespace hamster::admin

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
 #include "meta/schema/feed.h"
@@ -35,6 +36,16 @@ runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest 
     }
     CO_TRY(committed);
     co_return answer;
+}
+
+std::vector<Operation> audit_reads_operations() {
+    return {
+        declare_operation("SetAuditReads", "POST /v1/audit/reads",
+                          kChanges | kCanLook | kAfterStart, set_audit_reads,
+                          "Record who reads a bucket, in the audit export. `do`: on, off or look")
+            .logged_as("began to log the reads of the bucket {}")
+            .logged_in_mode("off", "stopped logging the reads of the bucket {}"),
+    };
 }
 
 }  // namespace hamster::admin

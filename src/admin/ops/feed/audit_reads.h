@@ -5,9 +5,11 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 #include "runtime/task.h"
 
 namespace hamster::admin {
@@ -35,5 +37,7 @@ struct AuditReads {
     }
 };
 runtime::Task<Result<AuditReads>> set_audit_reads(Call* node, AuditReadsRequest request);
+
+std::vector<Operation> audit_reads_operations();
 
 }  // namespace hamster::admin

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/http_server.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/wording/records.h"
@@ -346,6 +347,16 @@ Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request) {
                                    [request = std::move(request), now_ms](const meta::View& view) {
                                        return audit_page_in(view, request, now_ms);
                                    });
+}
+
+std::vector<Operation> events_operations() {
+    return {
+        declare_operation("ReadEvents", "POST /v1/events", kReads | kAfterStart | kLongAnswer,
+                          read_events,
+                          "Read the records of all changes in their order, from a sequence on"),
+        declare_operation("SearchAudit", "POST /v1/audit", kReads | kAfterStart | kLongAnswer,
+                          search_audit, "Find out who changed what, and when; the newest first"),
+    };
 }
 
 }  // namespace hamster::admin

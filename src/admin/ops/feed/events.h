@@ -273,4 +273,6 @@ struct AuditPage {
 Result<void> check_audit_request(const AuditRequest& request);
 runtime::Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request);
 
+std::vector<Operation> events_operations();
+
 }  // namespace hamster::admin

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/feed/events.h"
 #include "admin/wording/restores.h"
 #include "base/moments.h"
@@ -325,6 +326,25 @@ Result<std::vector<RunningRestore>> restores_for_status(const meta::View& view) 
                            .expected_keys = restore.expected_keys()});
     }
     return running;
+}
+
+std::vector<Operation> restore_operations() {
+    return {
+        declare_operation("PreviewRestore", "POST /v1/restore/preview",
+                          kReads | kAfterStart | kLongAnswer, preview_restore,
+                          "Say what a restore of a bucket to a past moment would change")
+            .needs("admin:GetRestore"),
+        declare_operation("BeginRestore", "POST /v1/restore/begin", kChanges | kAfterStart,
+                          begin_restore, "Begin to bring a bucket back to a past moment")
+            .needs("admin:RestoreBucket")
+            .logged_as("began to restore {}"),
+        declare_operation("GetRestore", "POST /v1/restore", kReads | kAfterStart, get_restore,
+                          "Say how far the restore of a bucket is, or how the last one ended"),
+        declare_operation("StopRestore", "POST /v1/restore/stop", kChanges | kAfterStart,
+                          stop_restore, "Stop a restore; what is restored stays so")
+            .needs("admin:RestoreBucket")
+            .logged_as("stopped the restore of {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -255,4 +255,6 @@ struct RunningRestore {
 };
 Result<std::vector<RunningRestore>> restores_for_status(const meta::View& view);
 
+std::vector<Operation> restore_operations();
+
 }  // namespace hamster::admin

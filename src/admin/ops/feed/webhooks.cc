@@ -10,6 +10,7 @@
 #include <span>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
@@ -449,6 +450,32 @@ Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request) {
     command.mutable_delete_target()->set_name(request.name);
     CO_TRY(co_await node->changes()->propose(std::move(command)));
     co_return Nothing{};  // the only refusal: somebody else has just removed it
+}
+
+std::vector<Operation> webhooks_operations() {
+    return {
+        declare_operation("ListWebhooks", "GET /v1/webhooks", kReads | kAfterStart | kLongAnswer,
+                          list_webhooks,
+                          "List the webhooks, what waits for them, and their buckets"),
+        declare_operation("AddWebhook", "POST /v1/webhooks/add", kChanges | kAfterStart,
+                          add_webhook, "Name a receiver to which buckets can send their events")
+            .needs("admin:PutWebhook")
+            .logged_as("added the webhook {}"),
+        declare_operation(
+            "ChangeWebhook", "POST /v1/webhooks/change", kChanges | kAfterStart, change_webhook,
+            "Change a webhook. What is not given stays, and so do the events that wait")
+            .needs("admin:PutWebhook")
+            .logged_as("changed the webhook {}"),
+        declare_operation("TestWebhook", "POST /v1/webhooks/test", kChanges | kAfterStart,
+                          test_webhook, "Send a test event, and say what came of it")
+            .logged_as("tested the webhook {}"),
+        declare_operation("SkipWebhookEvents", "POST /v1/webhooks/skip", kChanges | kAfterStart,
+                          skip_webhook_events, "Give up events that wait for a webhook")
+            .logged_as("gave up events of the webhook {}"),
+        declare_operation("DeleteWebhook", "POST /v1/webhooks/remove", kChanges | kAfterStart,
+                          remove_webhook, "Remove a webhook")
+            .logged_as("removed the webhook {}"),
+    };
 }
 
 }  // namespace hamster::admin

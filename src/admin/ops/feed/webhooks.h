@@ -187,4 +187,6 @@ struct WebhookRemoval {
 };
 runtime::Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request);
 
+std::vector<Operation> webhooks_operations();
+
 }  // namespace hamster::admin

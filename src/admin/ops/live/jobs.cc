@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/ask_members.h"
 #include "base/node_names.h"
 #include "base/units.h"
@@ -175,6 +176,13 @@ void show_jobs(base::Metrics* metrics, const jobs::Runner* runner) {
     };
     metrics->collect_gauges("hamster_jobs", "Jobs of this node that have this name and state",
                             {"name", "state"}, collect);
+}
+
+std::vector<Operation> jobs_operations() {
+    return {
+        declare_operation("ListJobs", "POST /v1/jobs", kReads | kAfterStart | kLongAnswer,
+                          list_jobs, "Show the background work of all nodes"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -88,4 +88,6 @@ std::vector<std::string> stalled_jobs(const jobs::Runner& runner);
 // Registers their gauge. `runner` outlives every snapshot of the metrics.
 void show_jobs(base::Metrics* metrics, const jobs::Runner* runner);
 
+std::vector<Operation> jobs_operations();
+
 }  // namespace hamster::admin

@@ -8,6 +8,7 @@
 #include <span>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/ask_members.h"
 #include "base/letters.h"
 #include "cluster/cluster.h"
@@ -176,6 +177,14 @@ Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request) {
         co_await runtime::run_blocking(&node->control->pool, merge, runtime::WorkKind::kComputes);
     news.notes = std::move(notes);
     co_return news;
+}
+
+std::vector<Operation> trace_operations() {
+    return {
+        declare_operation("TraceRequests", "POST /v1/trace", kReads | kAfterStart | kLongAnswer,
+                          trace_requests,
+                          "Watch the requests of all nodes, and see why one is refused"),
+    };
 }
 
 }  // namespace hamster::admin

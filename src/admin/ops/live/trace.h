@@ -104,4 +104,6 @@ runtime::Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest re
 // Serves the RPC cluster::kTrace, with which another node collects this node's requests.
 runtime::Task<Result<std::string>> answer_trace(TraceCall node, std::string question);
 
+std::vector<Operation> trace_operations();
+
 }  // namespace hamster::admin

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "meta/view/following.h"
@@ -145,6 +146,17 @@ runtime::Task<Result<Nothing>> decide_consent(Call* node, ConsentDecision reques
         CO_TRY(co_await commit(node, std::move(command)));
     }
     co_return Nothing{};
+}
+
+std::vector<Operation> consent_operations() {
+    return {
+        declare_operation("ListSiteConsent", "POST /v1/site/consent", kReads | kLongAnswer,
+                          list_consent, "List what of the first site has not followed to this one"),
+        declare_operation("DecideSiteConsent", "POST /v1/site/consent/decide", kChanges,
+                          decide_consent,
+                          "Accept or refuse changes of the first site, by their digests")
+            .logged_as("decided on a change of the first site, {}"),
+    };
 }
 
 }  // namespace hamster::admin

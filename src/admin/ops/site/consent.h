@@ -11,6 +11,7 @@
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 
 namespace hamster::admin {
 
@@ -78,5 +79,7 @@ struct ConsentDecision {
     }
 };
 runtime::Task<Result<Nothing>> decide_consent(Call* node, ConsentDecision request);
+
+std::vector<Operation> consent_operations();
 
 }  // namespace hamster::admin

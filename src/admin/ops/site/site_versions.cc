@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/wire_text.h"
 #include "meta/schema/origin.h"
@@ -146,6 +147,21 @@ runtime::Task<Result<SiteAllowance>> allow_at_site(Call* node, SiteAllowance req
 
 runtime::Task<Result<SiteAllowances>> list_site_allowances(Call* node, Nothing) {
     return read_on_pool<SiteAllowances>(node, site_version_ops::allowances);
+}
+
+std::vector<Operation> site_versions_operations() {
+    return {
+        declare_operation("ListOnlyHere", "POST /v1/site/only-here",
+                          kReads | kAfterStart | kLongAnswer, list_only_here,
+                          "List one page of the versions that only this second site has"),
+        declare_operation("ListSiteAllowances", "GET /v1/site/allowances", kReads | kAfterStart,
+                          list_site_allowances,
+                          "List what this second site lets happen in its buckets without asking"),
+        declare_operation("AllowAtSite", "POST /v1/site/allow", kChanges | kAfterStart,
+                          allow_at_site,
+                          "Set what this second site lets happen in a bucket without asking")
+            .logged_as("set what the first site may do in the bucket {}"),
+    };
 }
 
 }  // namespace hamster::admin

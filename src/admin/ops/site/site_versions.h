@@ -10,6 +10,7 @@
 
 #include "admin/call.h"
 #include "admin/fields.h"
+#include "admin/operation.h"
 
 namespace hamster::admin {
 
@@ -81,5 +82,7 @@ struct SiteAllowances {
     }
 };
 runtime::Task<Result<SiteAllowances>> list_site_allowances(Call* node, Nothing request);
+
+std::vector<Operation> site_versions_operations();
 
 }  // namespace hamster::admin

@@ -148,4 +148,6 @@ struct LeaveOutRequest {
 };
 runtime::Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest request);
 
+std::vector<Operation> sites_operations();
+
 }  // namespace hamster::admin

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/metadata_calls.h"
@@ -159,6 +160,15 @@ Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request) {
     for (const transfer::IamPlan::Line& line : plan.lines)
         answer.items.push_back({line.kind, line.name, line.outcome, line.text});
     co_return answer;
+}
+
+std::vector<Operation> import_iam_operations() {
+    return {
+        declare_operation("ImportUsers", "POST /v1/imports/iam",
+                          kChanges | kAfterStart | kLongAnswer, import_iam,
+                          "Take over the users, keys, groups and policies of a MinIO")
+            .logged_as("imported users, keys, groups and policies"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -44,4 +44,6 @@ struct IamImport {
 };
 runtime::Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request);
 
+std::vector<Operation> import_iam_operations();
+
 }  // namespace hamster::admin

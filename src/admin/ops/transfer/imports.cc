@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/cluster_status.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/transfer/import_report.h"
@@ -689,6 +690,45 @@ Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest re
     command.mutable_rest_lifecycle()->set_bucket_id(bucket->bucket_id());
     auto woken = co_await commit(node, std::move(command));
     co_return woken;
+}
+
+std::vector<Operation> imports_operations() {
+    return {
+        declare_operation("BeginImport", "POST /v1/imports/begin", kChanges | kAfterStart,
+                          begin_import, "Try another store, and begin to copy its buckets")
+            .needs("admin:Import")
+            .logged_as("began an import", "url", " from {}"),
+        declare_operation("ListImports", "GET /v1/imports", kReads | kAfterStart, list_imports,
+                          "List the last imports")
+            .needs("admin:GetImport"),
+        declare_operation("GetImport", "POST /v1/imports/get", kReads | kAfterStart, get_import,
+                          "Say how far an import is or how it ended, and whether it fits"),
+        declare_operation("ListImportBuckets", "POST /v1/imports/buckets",
+                          kReads | kAfterStart | kLongAnswer, list_import_buckets,
+                          "List the buckets of an import, with their counts and digests")
+            .needs("admin:GetImport"),
+        declare_operation("ListImportFindings", "POST /v1/imports/findings",
+                          kReads | kAfterStart | kLongAnswer, list_import_findings,
+                          "List what an import has not kept, and what differs")
+            .needs("admin:GetImport"),
+        declare_operation("GetImportReport", "POST /v1/imports/report",
+                          kReads | kAfterStart | kLongAnswer, get_import_report,
+                          "Write the next piece of the report of an import")
+            .needs("admin:GetImport"),
+        declare_operation("LimitImport", "POST /v1/imports/limit", kChanges | kAfterStart,
+                          limit_import, "Change how many bytes per second the import reads")
+            .needs("admin:Import")
+            .logged_as("changed the rate of the import"),
+        declare_operation("StopImport", "POST /v1/imports/stop", kChanges | kAfterStart,
+                          stop_import, "Stop the import; what is copied stays")
+            .needs("admin:Import")
+            .logged_as("stopped the import"),
+        declare_operation("WakeLifecycle", "POST /v1/imports/wake", kChanges | kAfterStart,
+                          wake_lifecycle,
+                          "Let lifecycle rules act on a bucket whose import is not complete")
+            .needs("admin:Import")
+            .logged_as("let the lifecycle rules of the bucket {} act"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -338,4 +338,6 @@ struct WakeLifecycleRequest {
 // `kConflict` while an import of the bucket is running.
 runtime::Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request);
 
+std::vector<Operation> imports_operations();
+
 }  // namespace hamster::admin

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "crypto/certificate_pem.h"
@@ -307,6 +308,24 @@ Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request) {
                                    answer.detail(), request.name));
     }
     co_return Nothing{};  // the only other refusal: somebody else has just removed it
+}
+
+std::vector<Operation> remotes_operations() {
+    return {
+        declare_operation("ListRemotes", "GET /v1/remotes", kReads | kAfterStart, list_remotes,
+                          "List the stores to which buckets can be replicated"),
+        declare_operation("AddRemote", "POST /v1/remotes/add", kChanges | kAfterStart, add_remote,
+                          "Name another store, with a key pair for it")
+            .needs("admin:PutRemote")
+            .logged_as("added the remote {}"),
+        declare_operation("SetRemote", "POST /v1/remotes/set", kChanges | kAfterStart, set_remote,
+                          "Change a remote. What is not given stays")
+            .needs("admin:PutRemote")
+            .logged_as("changed the remote {}"),
+        declare_operation("DeleteRemote", "POST /v1/remotes/remove", kChanges | kAfterStart,
+                          remove_remote, "Remove a remote that no bucket uses")
+            .logged_as("removed the remote {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -128,4 +128,6 @@ struct RemoteName {
 };
 runtime::Task<Result<Nothing>> remove_remote(TransferCall* node, RemoteName request);
 
+std::vector<Operation> remotes_operations();
+
 }  // namespace hamster::admin

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/transfer/comparison_run.h"
 #include "admin/ops/transfer/remotes.h"
@@ -537,6 +538,41 @@ Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest 
     }
     CO_TRY(set);
     co_return accepted;
+}
+
+std::vector<Operation> replication_operations() {
+    return {
+        declare_operation("GetReplication", "POST /v1/replication",
+                          kReads | kAfterStart | kLongAnswer, get_replication,
+                          "Show what each link owes its remote, what has failed, and which buckets "
+                          "take replicas"),
+        declare_operation("VerifyReplication", "POST /v1/replication/verify",
+                          kReads | kAfterStart | kLongAnswer, verify_replication,
+                          "Compare one page of a bucket with its copy at a remote")
+            .needs("admin:GetReplication"),
+        declare_operation("AddReplication", "POST /v1/replication/add", kChanges | kAfterStart,
+                          add_replication,
+                          "Test the bucket of a remote, and add a rule that copies to it")
+            .needs("admin:SetReplication")
+            .logged_as("began to replicate the bucket {}", "remote", " to {}"),
+        declare_operation("RemoveReplication", "POST /v1/replication/remove",
+                          kChanges | kAfterStart, remove_replication,
+                          "Remove the rules that copy to a remote")
+            .needs("admin:SetReplication")
+            .logged_as("stopped replicating the bucket {}", "remote", " to {}"),
+        declare_operation("MendReplication", "POST /v1/replication/mend", kChanges | kAfterStart,
+                          mend_replication, "Offer every version to the remote again")
+            .needs("admin:SetReplication")
+            .logged_as("offered all versions of the bucket {} again", "remote", " to {}"),
+        declare_operation("SkipReplication", "POST /v1/replication/skip", kChanges | kAfterStart,
+                          skip_replication, "Give up versions that cannot be copied")
+            .needs("admin:SetReplication")
+            .logged_as("gave up versions of the bucket {} that cannot be copied"),
+        declare_operation("AcceptReplicas", "POST /v1/replication/accept", kChanges | kAfterStart,
+                          accept_replicas,
+                          "Let a bucket take replicas from one user, or from nobody")
+            .logged_as("set whose replicas the bucket {} takes", "user", ": those of {}"),
+    };
 }
 
 }  // namespace hamster::admin

@@ -187,4 +187,6 @@ struct AcceptedReplicas {
 };
 runtime::Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest request);
 
+std::vector<Operation> replication_operations();
+
 }  // namespace hamster::admin
