@@ -38,7 +38,7 @@ NAMED_IN_SOURCES = [
     ("iam", "iam/operations.cc", r'\n    \{"(\w+)",'),
     ("s3", "s3/front/operations.cc", r'\n    \{"(\w+)",'),
     ("mc-admin", "mcadmin/", r'\{"(?:GET|PUT|POST|DELETE)",\s*"([\w/-]+)"'),
-    ("probe", "admin/endpoints.cc", r'path == "(/\w+)"'),
+    ("probe", "admin/monitoring_handler.cc", r'path == "(/\w+)"'),
     ("probe", "s3/front/address.h", r'kReadyPath = "(.+)"'),
     ("probe /minio/", "s3/minio/routes.cc", r'key == "(health/.+)"'),
     ("variable", "", r'"((?:HAMSTER|MINIO|AWS|VAULT|OLD|SSL|NO|HTTPS?)_[A-Z\d_]*[A-Z\d])"'),

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <array>
 
-#include "access/no_facts.h"
-#include "base/letters.h"
+#include "access/empty_request_context.h"
+#include "base/ascii_case.h"
 
 namespace hamster::access {
 
 namespace {
 
-using enum Needs;
+using enum ResourceType;
 using namespace keys;
 
 constexpr auto kActions = std::to_array<Action>({
@@ -259,7 +259,7 @@ ActionSet actions_like(const Pattern& pattern) {
         std::ranges::lower_bound(kActions, front, base::less_ignoring_case, &Action::name);
     for (; action != kActions.end() && begins(*action); ++action) {
         set[static_cast<std::size_t>(action - kActions.begin())] =
-            pattern.matches(action->name, Pattern::Reading::kIgnoringCase, NoFacts())
+            pattern.matches(action->name, Pattern::Reading::kIgnoringCase, EmptyRequestContext())
                 .value_or(false);
     }
     return set;

@@ -21,7 +21,7 @@
 namespace hamster::access {
 
 // The type of resource that a bucket policy must name for the action to apply.
-enum class Needs : std::uint8_t {
+enum class ResourceType : std::uint8_t {
     kBucket,   // arn:aws:s3:::bucket
     kObject,   // arn:aws:s3:::bucket/key
     kNothing,  // the action concerns no existing bucket, or is not of S3
@@ -29,7 +29,7 @@ enum class Needs : std::uint8_t {
 
 struct Action {
     std::string_view name;  // s3:GetObject
-    Needs needs = Needs::kNothing;
+    ResourceType needs = ResourceType::kNothing;
     KeyGroups keys = keys::kAlways;  // its condition keys, besides those of every action
 };
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "access/no_facts.h"
-#include "base/letters.h"
+#include "access/empty_request_context.h"
+#include "base/ascii_case.h"
 
 namespace hamster::access {
 
@@ -34,7 +34,8 @@ std::optional<std::size_t> find_admin_action(std::string_view name) {
 
 bool covers_admin_action(const Statement& statement, std::string_view action) {
     const auto matches = [action](const Pattern& pattern) {
-        return pattern.matches(action, Pattern::Reading::kIgnoringCase, NoFacts()).value_or(false);
+        return pattern.matches(action, Pattern::Reading::kIgnoringCase, EmptyRequestContext())
+            .value_or(false);
     };
     if (statement.effect == Effect::kDeny) {
         return std::ranges::any_of(statement.actions, matches) != statement.not_action;

@@ -28,10 +28,10 @@ bool may(const std::string& statements, std::string_view action = "admin:GetStat
          const std::string& limit = "", bool is_of_key = true) {
     const Policy own = policy_of(statements);
     const Policy narrow = policy_of(limit.empty() ? statements : limit);
-    const Attached of_identity{&own, ""};
-    const Attached of_limit{&narrow, ""};
+    const AttachedPolicy of_identity{&own, ""};
+    const AttachedPolicy of_limit{&narrow, ""};
     const KnownFacts facts;
-    Question question;
+    EvaluationRequest question;
     question.who = kReader;
     question.action = action;
     question.resource = kAdminResource;
@@ -40,7 +40,7 @@ bool may(const std::string& statements, std::string_view action = "admin:GetStat
     if (!limit.empty()) {
         (is_of_key ? question.key_policies : question.session_policies) = {&of_limit, 1};
     }
-    return judge(question).allowed;
+    return evaluate(question).allowed;
 }
 
 TEST(AdminActions, OnlyWhatSpellsOutAdminAllows) {
@@ -123,7 +123,7 @@ TEST(AdminActions, BoundsEncloseWhatAnyRequestGets) {
                            {deny(kHome), true, true}}) {
         SCOPED_TRACE(one.statements);
         const Policy policy = policy_of(one.statements);
-        const Attached attached{&policy, ""};
+        const AttachedPolicy attached{&policy, ""};
         EXPECT_EQ(admin_actions_at_least({&attached, 1})[status], one.at_least);
         EXPECT_EQ(admin_actions_at_most(policy)[status], one.at_most);
         EXPECT_LE(one.at_least, may(one.statements));

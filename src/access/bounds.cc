@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "access/no_facts.h"
+#include "access/empty_request_context.h"
 
 namespace hamster::access {
 
@@ -12,7 +12,7 @@ bool has_variable(const Pattern& pattern) { return pattern.text().contains("${")
 
 bool always_matches(const Pattern& pattern, std::string_view text) {
     return !has_variable(pattern) &&
-           pattern.matches(text, Pattern::Reading::kExact, NoFacts()).value_or(false);
+           pattern.matches(text, Pattern::Reading::kExact, EmptyRequestContext()).value_or(false);
 }
 
 bool may_match(const Pattern& pattern, std::string_view text) {
@@ -56,10 +56,10 @@ AdminActions admin_actions_at_most(const Policy& policy) {
     return allowed & ~denied;
 }
 
-AdminActions admin_actions_at_least(std::span<const Attached> policies) {
+AdminActions admin_actions_at_least(std::span<const AttachedPolicy> policies) {
     AdminActions allowed;
     AdminActions denied;
-    for (const Attached& attached : policies) {
+    for (const AttachedPolicy& attached : policies) {
         for (const Statement& statement : attached.policy->statements) {
             if (statement.effect == Effect::kDeny) {
                 if (may_apply(statement, kAdminResource)) denied |= admin_actions_in(statement);

@@ -21,6 +21,6 @@ bool always_applies(const Statement& statement, std::string_view resource);
 // The upper bound: the admin actions that this policy may allow to some request.
 AdminActions admin_actions_at_most(const Policy& policy);
 // The lower bound: the admin actions that these policies together allow to every request.
-AdminActions admin_actions_at_least(std::span<const Attached> policies);
+AdminActions admin_actions_at_least(std::span<const AttachedPolicy> policies);
 
 }  // namespace hamster::access

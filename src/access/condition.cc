@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii_case.h"
 #include "base/dates.h"
-#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -61,7 +61,7 @@ enum class Outcome : std::uint8_t {
 };
 
 Outcome compare_text(const Condition& condition, std::string_view actual, Pattern::Reading reading,
-                     const Facts& facts) {
+                     const RequestContext& facts) {
     Outcome outcome = Outcome::kNo;
     for (const ConditionValue& value : condition.values) {
         const std::optional<bool> same = value.text.matches(actual, reading, facts);
@@ -97,7 +97,7 @@ bool related(Relation relation, T actual, T wanted) {
     return false;
 }
 
-Outcome compare(const Condition& condition, std::string_view actual, const Facts& facts) {
+Outcome compare(const Condition& condition, std::string_view actual, const RequestContext& facts) {
     const OperatorRow& row = *condition.op.row;
     const auto by_relation = [&row](auto a, auto b) { return related(row.relation, a, b); };
     switch (row.family) {
@@ -162,7 +162,7 @@ std::string to_string(const Operator& op) {
     return name;
 }
 
-bool holds(const Condition& condition, Effect effect, const Facts& facts) {
+bool holds(const Condition& condition, Effect effect, const RequestContext& facts) {
     using Quantifier = Operator::Quantifier;
     const Operator& op = condition.op;
     const bool allows = effect == Effect::kAllow;

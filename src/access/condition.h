@@ -11,8 +11,8 @@
 #include <variant>
 #include <vector>
 
-#include "access/facts.h"
 #include "access/pattern.h"
+#include "access/request_context.h"
 #include "access/values.h"
 
 namespace hamster::access {
@@ -71,6 +71,6 @@ struct Condition {
 // Whether the request meets this condition of a statement with this effect. The effect matters if
 // the values cannot be compared: then the condition fails for an Allow and holds for a Deny. Does
 // not allocate.
-bool holds(const Condition& condition, Effect effect, const Facts& facts);
+bool holds(const Condition& condition, Effect effect, const RequestContext& facts);
 
 }  // namespace hamster::access

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::access {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <boost/json/basic_parser_impl.hpp>
 
-#include "access/refusal.h"
+#include "access/parse_error.h"
 
 namespace hamster::access {
 
@@ -112,13 +112,14 @@ class TreeBuilder {
 std::unexpected<PolicyError> broken(PolicyKind kind, const TreeBuilder& tree,
                                     const json::error_code& error) {
     if (const std::string* name = tree.twice()) {
-        return refuse(kind, Fault::kTwice, tree.line(), fmt::format("a second '{}'", *name), *name);
+        return refuse(kind, PolicyDefect::kTwice, tree.line(), fmt::format("a second '{}'", *name),
+                      *name);
     }
     if (error == json::error::object_too_large) {
-        return refuse(kind, Fault::kNoJson, tree.line(),
+        return refuse(kind, PolicyDefect::kNoJson, tree.line(),
                       fmt::format("too large: an object has at most {} members", kMostMembers));
     }
-    return refuse(kind, Fault::kNoJson, tree.line(), "not JSON: " + error.message());
+    return refuse(kind, PolicyDefect::kNoJson, tree.line(), "not JSON: " + error.message());
 }
 
 }  // namespace
@@ -130,16 +131,17 @@ const Node* Node::find(std::string_view member) const {
 
 PolicyResult<Node> read_document(std::string_view json, PolicyKind kind) {
     if (json.size() > kMostOfDocument) {
-        return refuse(kind, Fault::kTooLong, Line{}, "the document is too large",
+        return refuse(kind, PolicyDefect::kTooLong, Line{}, "the document is too large",
                       std::to_string(kMostOfDocument));
     }
     if (json.starts_with("\xFF\xFE") || json.starts_with("\xFE\xFF")) {
-        return refuse(kind, Fault::kNoObject, Line{1}, "the text is UTF-16; save it as UTF-8");
+        return refuse(kind, PolicyDefect::kNoObject, Line{1},
+                      "the text is UTF-16; save it as UTF-8");
     }
     if (json.starts_with(kByteOrderMark)) json.remove_prefix(kByteOrderMark.size());
     const std::size_t first = json.find_first_not_of(" \t\r\n");
     if (first == std::string_view::npos || json[first] != '{') {
-        return refuse(kind, Fault::kNoObject, Line{1}, "a policy begins with '{'");
+        return refuse(kind, PolicyDefect::kNoObject, Line{1}, "a policy begins with '{'");
     }
     json::parse_options options;
     options.max_depth = kMostLevels;

@@ -6,8 +6,8 @@
 #include <array>
 
 #include "access/condition_keys.h"
-#include "access/refusal.h"
-#include "base/letters.h"
+#include "access/parse_error.h"
+#include "base/ascii_case.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -62,12 +62,12 @@ std::string complete_arn(std::string_view text) {
 }
 
 std::unexpected<PolicyError> no_text(Dialect dialect, const Node& node, std::string_view element) {
-    return refuse(dialect.kind, Fault::kSyntax, node.line,
+    return refuse(dialect.kind, PolicyDefect::kSyntax, node.line,
                   fmt::format("{} takes a text or a list of texts", element), element);
 }
 
-PolicyResult<Pattern> read_pattern(std::string_view text, Pattern::Syntax syntax, Fault fault,
-                                   Dialect dialect, Line line) {
+PolicyResult<Pattern> read_pattern(std::string_view text, Pattern::Syntax syntax,
+                                   PolicyDefect fault, Dialect dialect, Line line) {
     auto pattern = Pattern::read(text, syntax, line);
     if (pattern) return std::move(*pattern);
     return refuse(dialect.kind, fault, line, fmt::format("'{}' has {}", text, pattern.error()),
@@ -83,12 +83,12 @@ PolicyResult<std::vector<Principal>> parse_principals(const Node& element, Diale
         return principals;
     }
     const auto invalid = [&](const Node& node, std::string_view type) {
-        return refuse(dialect.kind, Fault::kPrincipal, node.line,
+        return refuse(dialect.kind, PolicyDefect::kPrincipal, node.line,
                       fmt::format("'{}' is no principal of type '{}'", node.text, type));
     };
     if (element.kind != Node::Kind::kObject || element.items.empty()) {
         return refuse(
-            dialect.kind, Fault::kPrincipal, element.line,
+            dialect.kind, PolicyDefect::kPrincipal, element.line,
             R"(a principal is "*" or, for example, {"AWS": "arn:aws:iam::...:user/..."})");
     }
     for (const Node& type : element.items) {
@@ -108,19 +108,19 @@ PolicyResult<std::vector<Pattern>> parse_actions(const Node& element, Dialect di
     for (const Node& node : list_of(element)) {
         if (node.kind != Node::Kind::kText) return no_text(dialect, node, element.name);
         if (dialect.kind == PolicyKind::kTrust && !is_trust_action(node.text)) {
-            return refuse(dialect.kind, Fault::kTrustAction, node.line,
+            return refuse(dialect.kind, PolicyDefect::kTrustAction, node.line,
                           fmt::format("'{}' is no way to assume a role", node.text));
         }
         if (!is_action(node.text)) {
-            return refuse(dialect.kind, Fault::kAction, node.line,
+            return refuse(dialect.kind, PolicyDefect::kAction, node.line,
                           fmt::format("'{}' is no action; one looks like s3:GetObject", node.text));
         }
-        TRY_ASSIGN(Pattern pattern, read_pattern(node.text, {.wildcards = true}, Fault::kAction,
-                                                 dialect, node.line));
+        TRY_ASSIGN(Pattern pattern, read_pattern(node.text, {.wildcards = true},
+                                                 PolicyDefect::kAction, dialect, node.line));
         actions.push_back(std::move(pattern));
     }
     if (!actions.empty()) return actions;
-    return refuse(dialect.kind, Fault::kNoAction, element.line, element.name + " is empty");
+    return refuse(dialect.kind, PolicyDefect::kNoAction, element.line, element.name + " is empty");
 }
 
 PolicyResult<std::vector<Pattern>> parse_resources(const Node& element, Dialect dialect) {
@@ -130,18 +130,19 @@ PolicyResult<std::vector<Pattern>> parse_resources(const Node& element, Dialect 
         if (node.kind != Node::Kind::kText) return no_text(dialect, node, element.name);
         if (of_bucket ? !is_s3_resource(node.text) : !is_resource(node.text)) {
             return refuse(
-                dialect.kind, Fault::kResource, node.line,
+                dialect.kind, PolicyDefect::kResource, node.line,
                 fmt::format("'{}' is no resource; one looks like {}bucket/*", node.text, kS3Arn),
                 node.text);
         }
         TRY_ASSIGN(Pattern pattern,
                    read_pattern(of_bucket ? node.text : complete_arn(node.text),
                                 {.wildcards = true, .variables = dialect.has_variables},
-                                Fault::kResource, dialect, node.line));
+                                PolicyDefect::kResource, dialect, node.line));
         resources.push_back(std::move(pattern));
     }
     if (!resources.empty()) return resources;
-    return refuse(dialect.kind, Fault::kNoResource, element.line, element.name + " is empty");
+    return refuse(dialect.kind, PolicyDefect::kNoResource, element.line,
+                  element.name + " is empty");
 }
 
 }  // namespace hamster::access

@@ -28,6 +28,6 @@ PolicyResult<std::vector<Condition>> parse_conditions(const Node& element, Diale
 
 // Validates a statement as S3 does before it accepts a bucket policy: each action must exist, apply
 // to one of the resources, and support the condition keys. `line` is the statement's line.
-PolicyResult<> check_reach(const Statement& statement, Line line);
+PolicyResult<> check_applicability(const Statement& statement, Line line);
 
 }  // namespace hamster::access

@@ -6,10 +6,10 @@
 
 #include "access/condition_keys.h"
 #include "access/elements.h"
-#include "access/refusal.h"
+#include "access/parse_error.h"
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -82,7 +82,7 @@ PolicyResult<ConditionValue> read_value(const Node& node, std::string_view text,
     const bool is_value = node.kind == Node::Kind::kText || node.kind == Node::Kind::kScalar;
     auto pattern = Pattern::read(text, syntax_of(op.row->family, dialect), node.line);
     if (!is_value || !pattern) {
-        return refuse(dialect.kind, Fault::kValue, node.line,
+        return refuse(dialect.kind, PolicyDefect::kValue, node.line,
                       fmt::format("{} cannot compare '{}'{}", name, node.text,
                                   pattern ? "" : ", which has " + pattern.error()));
     }
@@ -90,16 +90,18 @@ PolicyResult<ConditionValue> read_value(const Node& node, std::string_view text,
     if (parse_value(op.row->family, value.text, value.parsed)) return value;
     const bool is_address = op.row->family == Family::kAddress;
     return refuse(
-        dialect.kind, is_address ? Fault::kAddress : Fault::kValue, node.line,
+        dialect.kind, is_address ? PolicyDefect::kAddress : PolicyDefect::kValue, node.line,
         fmt::format("{} cannot compare '{}'; {}", name, node.text, example_of(op.row->family)));
 }
 
 PolicyResult<> check_key(const std::string& key, Dialect dialect, Line line) {
     const auto invalid = [&](std::string_view why) {
-        return refuse(dialect.kind, Fault::kKey, line, fmt::format("'{}' {}", key, why), key);
+        return refuse(dialect.kind, PolicyDefect::kKey, line, fmt::format("'{}' {}", key, why),
+                      key);
     };
     if (is_vpc_key(key)) {  // IAM's text for a bad key speaks of a missing vendor
-        const Fault fault = dialect.kind == PolicyKind::kBucket ? Fault::kKey : Fault::kForbidden;
+        const PolicyDefect fault =
+            dialect.kind == PolicyKind::kBucket ? PolicyDefect::kKey : PolicyDefect::kForbidden;
         return refuse(dialect.kind, fault, line,
                       fmt::format("'{}' is about private clouds, and no request here has it", key),
                       key);
@@ -128,7 +130,7 @@ PolicyResult<Condition> read_condition(const Node& node, const Operator& op, Dia
         }
     }
     if (!condition.values.empty()) return condition;
-    return refuse(dialect.kind, Fault::kValue, node.line,
+    return refuse(dialect.kind, PolicyDefect::kValue, node.line,
                   fmt::format("'{}' has no value to compare with", node.name));
 }
 
@@ -137,14 +139,14 @@ PolicyResult<Condition> read_condition(const Node& node, const Operator& op, Dia
 PolicyResult<std::vector<Condition>> parse_conditions(const Node& element, Dialect dialect) {
     std::vector<Condition> conditions;
     const auto refuse_form = [&](const Node& node) {
-        return refuse(dialect.kind, Fault::kSyntax, node.line,
+        return refuse(dialect.kind, PolicyDefect::kSyntax, node.line,
                       R"(a condition looks like {"StringEquals": {"aws:username": "alice"}})");
     };
     if (element.kind != Node::Kind::kObject) return refuse_form(element);
     for (const Node& node : element.items) {
         const std::optional<Operator> op = parse_operator(node.name);
         if (!op) {
-            return refuse(dialect.kind, Fault::kOperator, node.line,
+            return refuse(dialect.kind, PolicyDefect::kOperator, node.line,
                           fmt::format("'{}' is no condition operator", node.name), node.name);
         }
         if (node.kind != Node::Kind::kObject) return refuse_form(node);
@@ -154,7 +156,7 @@ PolicyResult<std::vector<Condition>> parse_conditions(const Node& element, Diale
                 return c.op == condition.op && c.key == condition.key;
             };
             if (std::ranges::any_of(conditions, same)) {
-                return refuse(dialect.kind, Fault::kTwice, key.line,
+                return refuse(dialect.kind, PolicyDefect::kTwice, key.line,
                               fmt::format("{} compares '{}' twice", node.name, key.name), key.name);
             }
             conditions.push_back(std::move(condition));

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "access/admin_actions.h"
+#include "base/ascii_case.h"
 #include "base/assert.h"
-#include "base/letters.h"
 
 namespace hamster::access {
 
@@ -14,9 +14,9 @@ namespace {
 using By = Decision::By;
 
 // What the question says about its caller, then what its facts say.
-class AllFacts final : public Facts {
+class AllFacts final : public RequestContext {
   public:
-    explicit AllFacts(const Question& question)
+    explicit AllFacts(const EvaluationRequest& question)
         : facts_(*question.facts),
           who_(question.who),
           // AWS: the role, whichever session of it asks.
@@ -39,51 +39,51 @@ class AllFacts final : public Facts {
         return {&value, value.empty() ? 0U : 1U};
     }
 
-    const Facts& facts_;
+    const RequestContext& facts_;
     const Caller& who_;
     std::string_view principal_arn_;
 };
 
-std::string resource_with_first_slash(const Question& question) {
+std::string resource_with_first_slash(const EvaluationRequest& question) {
     if (!question.drops_first_slash || !question.resource.contains('/')) return {};
     return std::string(question.resource).insert(question.resource.find('/'), 1, '/');
 }
 
 // A request, with the derived values that are the same for all statements.
-struct Scene {
-    const Question& question;
+struct EvaluationState {
+    const EvaluationRequest& question;
     AllFacts facts{question};
     std::optional<std::size_t> action = find_action(question.action);
     std::string slashed = resource_with_first_slash(question);  // empty: it has no such name
 };
 
-bool covers_action(const Statement& statement, const Scene& scene) {
-    if (scene.action) return statement.covers[*scene.action];
-    if (is_admin_action(scene.question.action)) {
-        return covers_admin_action(statement, scene.question.action);
+bool covers_action(const Statement& statement, const EvaluationState& state) {
+    if (state.action) return statement.covers[*state.action];
+    if (is_admin_action(state.question.action)) {
+        return covers_admin_action(statement, state.question.action);
     }
-    const auto is_named = [&scene](const Pattern& pattern) {
-        return pattern.matches(scene.question.action, Pattern::Reading::kIgnoringCase, scene.facts)
+    const auto is_named = [&state](const Pattern& pattern) {
+        return pattern.matches(state.question.action, Pattern::Reading::kIgnoringCase, state.facts)
             .value_or(false);
     };
     return std::ranges::any_of(statement.actions, is_named) != statement.not_action;
 }
 
 std::string_view resource_for(const Statement& statement, const Pattern& pattern,
-                              const Scene& scene) {
-    if (scene.slashed.empty()) return scene.question.resource;
+                              const EvaluationState& state) {
+    if (state.slashed.empty()) return state.question.resource;
     const bool withholds = (statement.effect == Effect::kDeny) != statement.not_resource;
     const std::string& text = pattern.text();
     const bool has_slash = text.contains("//") && text.find("//") == text.find('/');
-    return withholds && has_slash ? scene.slashed : scene.question.resource;
+    return withholds && has_slash ? state.slashed : state.question.resource;
 }
 
-bool covers_resource(const Statement& statement, const Scene& scene) {
+bool covers_resource(const Statement& statement, const EvaluationState& state) {
     if (statement.resources.empty()) return true;  // a trust policy speaks of its role
     bool lacks_variable = false;
     for (const Pattern& pattern : statement.resources) {
-        const auto same = pattern.matches(resource_for(statement, pattern, scene),
-                                          Pattern::Reading::kExact, scene.facts);
+        const auto same = pattern.matches(resource_for(statement, pattern, state),
+                                          Pattern::Reading::kExact, state.facts);
         if (same.value_or(false)) return !statement.not_resource;
         lacks_variable = lacks_variable || !same;
     }
@@ -92,11 +92,11 @@ bool covers_resource(const Statement& statement, const Scene& scene) {
     return statement.not_resource && !(lacks_variable && statement.effect == Effect::kAllow);
 }
 
-bool applies(const Statement& statement, const Scene& scene) {
+bool applies(const Statement& statement, const EvaluationState& state) {
     const auto is_met = [&](const Condition& condition) {
-        return holds(condition, statement.effect, scene.facts);
+        return holds(condition, statement.effect, state.facts);
     };
-    return covers_action(statement, scene) && covers_resource(statement, scene) &&
+    return covers_action(statement, state) && covers_resource(statement, state) &&
            std::ranges::all_of(statement.conditions, is_met);
 }
 
@@ -110,22 +110,23 @@ struct Place {
 struct Found {
     Place deny;
     Place allow;
-    Links granted_to = 0;  // of a resource's policy: how near the caller the best Allow names
+    PrincipalLevels granted_to =
+        0;  // of a resource's policy: how near the caller the best Allow names
 };
 
-Found search(std::span<const Attached> policies, const Scene& scene) {
+Found search(std::span<const AttachedPolicy> policies, const EvaluationState& state) {
     Found found;
-    const std::string_view resource = scene.question.resource;
+    const std::string_view resource = state.question.resource;
     for (std::size_t i = 0; i < policies.size(); ++i) {
         const std::vector<Statement>& statements = policies[i].policy->statements;
         std::size_t j = SIZE_MAX;
-        for (const Policy::Lead& lead : policies[i].policy->leads) {
+        for (const Policy::ResourcePrefix& lead : policies[i].policy->leads) {
             const bool fits =
-                lead.resource.may_begin(resource) || lead.resource.may_begin(scene.slashed);
+                lead.resource.may_begin(resource) || lead.resource.may_begin(state.slashed);
             if (!fits || lead.statement == j) continue;
             j = lead.statement;
             const bool allows = statements[j].effect == Effect::kAllow;
-            if ((allows && found.allow.found()) || !applies(statements[j], scene)) continue;
+            if ((allows && found.allow.found()) || !applies(statements[j], state)) continue;
             const Place place{static_cast<std::int32_t>(i), static_cast<std::int32_t>(j)};
             if (!allows) return {.deny = place, .allow = {}};
             found.allow = place;
@@ -136,23 +137,23 @@ Found search(std::span<const Attached> policies, const Scene& scene) {
 
 // "The list must name all principals that the caller is": who is named in NotPrincipal without its
 // account is denied all the same. AWS, "IAM JSON policy elements: NotPrincipal".
-bool denies_to(const Statement& statement, Links names, const Caller& who) {
-    return statement.not_principal ? (names & links_of(who)) != links_of(who) : names != 0;
+bool denies_to(const Statement& statement, PrincipalLevels names, const Caller& who) {
+    return statement.not_principal ? (names & levels_of(who)) != levels_of(who) : names != 0;
 }
 
-Found search_resource(const Scene& scene) {
+Found search_resource(const EvaluationState& state) {
     Found found;
-    const Policy* policy = scene.question.resource_policy;
+    const Policy* policy = state.question.resource_policy;
     if (policy == nullptr) return found;
     for (std::size_t i = 0; i < policy->statements.size(); ++i) {
         const Statement& statement = policy->statements[i];
-        const Links names = named(statement.principals, scene.question.who);
+        const PrincipalLevels names = named(statement.principals, state.question.who);
         const Place place{0, static_cast<std::int32_t>(i)};
         if (statement.effect == Effect::kDeny) {
-            if (denies_to(statement, names, scene.question.who) && applies(statement, scene)) {
+            if (denies_to(statement, names, state.question.who) && applies(statement, state)) {
                 return {.deny = place, .allow = {}};
             }
-        } else if (names > found.granted_to && applies(statement, scene)) {
+        } else if (names > found.granted_to && applies(statement, state)) {
             found.allow = place;
             found.granted_to = names;
         }
@@ -163,7 +164,7 @@ Found search_resource(const Scene& scene) {
 // "The root principal in a bucket owner's account can perform the GetBucketPolicy, PutBucketPolicy,
 // and DeleteBucketPolicy API actions, even if their bucket policy explicitly denies" it: AWS,
 // PutBucketPolicy.
-bool keeps_bucket_policy(const Question& question) {
+bool keeps_bucket_policy(const EvaluationRequest& question) {
     constexpr auto kKept = std::to_array<std::string_view>(
         {"s3:GetBucketPolicy", "s3:PutBucketPolicy", "s3:DeleteBucketPolicy"});
     return question.who.kind == Caller::Kind::kRoot && std::ranges::any_of(kKept, [&](auto name) {
@@ -180,7 +181,7 @@ Decision decision(bool allowed, By by, Place place = {}, const Policy* policy = 
     if (place.found()) made.sid = policy->statements[static_cast<std::size_t>(place.statement)].sid;
     return made;
 }
-Decision decision(bool allowed, By by, Place place, std::span<const Attached> policies) {
+Decision decision(bool allowed, By by, Place place, std::span<const AttachedPolicy> policies) {
     const Policy* policy =
         place.found() ? policies[static_cast<std::size_t>(place.policy)].policy : nullptr;
     return decision(allowed, by, place, policy);
@@ -188,7 +189,7 @@ Decision decision(bool allowed, By by, Place place, std::span<const Attached> po
 
 // Whether the session's policies, if there are any, allow the request. GetFederationToken without a
 // policy grants nothing.
-bool is_within_session(const Question& question, const Found& session) {
+bool is_within_session(const EvaluationRequest& question, const Found& session) {
     if (question.session_policies.empty()) {
         return question.who.kind != Caller::Kind::kFederatedUser;
     }
@@ -196,7 +197,7 @@ bool is_within_session(const Question& question, const Found& session) {
 }
 
 // Decides a request that no statement denies.
-Decision grant(const Question& question, const Found& identity, const Found& session,
+Decision grant(const EvaluationRequest& question, const Found& identity, const Found& session,
                const Found& resource) {
     // A user or root has session policies only through AssumeRole without a role, which AWS does
     // not have. Such a key is handed to others, so not even a policy that names its user may exceed
@@ -211,12 +212,12 @@ Decision grant(const Question& question, const Found& identity, const Found& ses
     // the account's identity policies.
     const Decision by_resource =
         decision(true, By::kResource, resource.allow, question.resource_policy);
-    if ((resource.granted_to & kSelfLink) != 0) return by_resource;
+    if ((resource.granted_to & kSelfLevel) != 0) return by_resource;
     // Nobody assumes a role that does not trust them.
     const bool is_trust =
         question.resource_policy != nullptr && question.resource_policy->kind == PolicyKind::kTrust;
     if (question.who.kind == Caller::Kind::kRoot && !is_trust) return decision(true, By::kRoot);
-    const bool by_role = (resource.granted_to & kParentLink) != 0;
+    const bool by_role = (resource.granted_to & kParentLevel) != 0;
     const bool by_identity = identity.allow.found() && (!is_trust || resource.granted_to != 0);
     if (!by_role && !by_identity) return decision(false, By::kNobody);
     if (!is_within_session(question, session)) return decision(false, By::kSession);
@@ -225,24 +226,24 @@ Decision grant(const Question& question, const Found& identity, const Found& ses
 }
 
 // Those of its conditions that hold, or those that do not.
-void note_conditions(const Scene& scene, bool that_hold, Obstacle* obstacle) {
+void note_conditions(const EvaluationState& state, bool that_hold, DenialCause* obstacle) {
     for (const Condition& condition : obstacle->statement->conditions) {
-        if (holds(condition, obstacle->statement->effect, scene.facts) != that_hold) continue;
-        const auto values = scene.facts.find(condition.key);
+        if (holds(condition, obstacle->statement->effect, state.facts) != that_hold) continue;
+        const auto values = state.facts.find(condition.key);
         obstacle->conditions.emplace_back(&condition,
                                           std::vector<std::string>(values.begin(), values.end()));
     }
 }
 
 // What keeps an Allow of this action from applying. kNone: nothing does, or it is far off.
-Obstacle::Kind miss_of(const Statement& statement, const Scene& scene, By by) {
-    using Miss = Obstacle::Kind;
-    if (statement.effect != Effect::kAllow || !covers_action(statement, scene)) return Miss::kNone;
+DenialCause::Kind miss_of(const Statement& statement, const EvaluationState& state, By by) {
+    using Miss = DenialCause::Kind;
+    if (statement.effect != Effect::kAllow || !covers_action(statement, state)) return Miss::kNone;
     const bool is_named =
-        by != By::kResource || named(statement.principals, scene.question.who) != 0;
-    if (!covers_resource(statement, scene)) return is_named ? Miss::kResource : Miss::kNone;
+        by != By::kResource || named(statement.principals, state.question.who) != 0;
+    if (!covers_resource(statement, state)) return is_named ? Miss::kResource : Miss::kNone;
     if (!is_named) return Miss::kPrincipal;
-    return applies(statement, scene) ? Miss::kNone : Miss::kCondition;
+    return applies(statement, state) ? Miss::kNone : Miss::kCondition;
 }
 
 // How many of its first bytes the resource has in common with one that the statement names.
@@ -254,13 +255,14 @@ std::ptrdiff_t shared_start(const Statement& statement, std::string_view resourc
     return most;
 }
 
-void find_nearer(std::span<const Attached> policies, By by, const Scene& scene, Obstacle* nearest) {
+void find_nearer(std::span<const AttachedPolicy> policies, By by, const EvaluationState& state,
+                 DenialCause* nearest) {
     for (std::size_t i = 0; i < policies.size(); ++i) {
         const std::vector<Statement>& statements = policies[i].policy->statements;
         for (std::size_t j = 0; j < statements.size(); ++j) {
-            const Obstacle::Kind kind = miss_of(statements[j], scene, by);
-            if (kind == Obstacle::Kind::kNone || kind < nearest->kind) continue;
-            const std::string_view resource = scene.question.resource;
+            const DenialCause::Kind kind = miss_of(statements[j], state, by);
+            if (kind == DenialCause::Kind::kNone || kind < nearest->kind) continue;
+            const std::string_view resource = state.question.resource;
             if (kind == nearest->kind && shared_start(statements[j], resource) <=
                                              shared_start(*nearest->statement, resource)) {
                 continue;
@@ -273,50 +275,51 @@ void find_nearer(std::span<const Attached> policies, By by, const Scene& scene, 
 
 }  // namespace
 
-Obstacle obstacle_of(const Question& question, const Decision& refusal) {
-    const Scene scene{question};
-    const Attached of_resource{question.resource_policy, {}};
-    const auto policies_of = [&](By by) -> std::span<const Attached> {
+DenialCause find_denial_cause(const EvaluationRequest& question, const Decision& refusal) {
+    const EvaluationState state{question};
+    const AttachedPolicy of_resource{question.resource_policy, {}};
+    const auto policies_of = [&](By by) -> std::span<const AttachedPolicy> {
         if (by == By::kResource) return {&of_resource, of_resource.policy == nullptr ? 0U : 1U};
         if (by == By::kSession) return question.session_policies;
         return by == By::kKey ? question.key_policies : question.identity_policies;
     };
-    Obstacle found{.place = refusal};
+    DenialCause found{.place = refusal};
     if (refusal.statement >= 0) {
-        const Attached& denier = policies_of(refusal.by)[static_cast<std::size_t>(refusal.policy)];
-        found.kind = Obstacle::Kind::kDeny;
+        const AttachedPolicy& denier =
+            policies_of(refusal.by)[static_cast<std::size_t>(refusal.policy)];
+        found.kind = DenialCause::Kind::kDeny;
         found.statement = &denier.policy->statements[static_cast<std::size_t>(refusal.statement)];
-        note_conditions(scene, true, &found);
+        note_conditions(state, true, &found);
         return found;
     }
     if (refusal.by == By::kNobody) {
         // A role that does not trust the caller stays closed, whatever the caller's policies say.
         const bool lacks_trust = of_resource.policy != nullptr &&
                                  of_resource.policy->kind == PolicyKind::kTrust &&
-                                 search_resource(scene).granted_to == 0;
-        if (!lacks_trust) find_nearer(question.identity_policies, By::kIdentity, scene, &found);
-        find_nearer(policies_of(By::kResource), By::kResource, scene, &found);
+                                 search_resource(state).granted_to == 0;
+        if (!lacks_trust) find_nearer(question.identity_policies, By::kIdentity, state, &found);
+        find_nearer(policies_of(By::kResource), By::kResource, state, &found);
     } else {
-        find_nearer(policies_of(refusal.by), refusal.by, scene, &found);
+        find_nearer(policies_of(refusal.by), refusal.by, state, &found);
     }
-    if (found.kind == Obstacle::Kind::kCondition) note_conditions(scene, false, &found);
+    if (found.kind == DenialCause::Kind::kCondition) note_conditions(state, false, &found);
     return found;
 }
 
-Decision judge(const Question& question) {
+Decision evaluate(const EvaluationRequest& question) {
     HAMSTER_ASSERT(question.facts != nullptr);
-    const Scene scene{question};
-    const Found identity = search(question.identity_policies, scene);
+    const EvaluationState state{question};
+    const Found identity = search(question.identity_policies, state);
     if (identity.deny.found()) {
         return decision(false, By::kIdentity, identity.deny, question.identity_policies);
     }
-    const Found session = search(question.session_policies, scene);
+    const Found session = search(question.session_policies, state);
     if (session.deny.found()) {
         return decision(false, By::kSession, session.deny, question.session_policies);
     }
-    const Found key = search(question.key_policies, scene);
+    const Found key = search(question.key_policies, state);
     if (key.deny.found()) return decision(false, By::kKey, key.deny, question.key_policies);
-    const Found resource = search_resource(scene);
+    const Found resource = search_resource(state);
     if (resource.deny.found() && !keeps_bucket_policy(question)) {
         return decision(false, By::kResource, resource.deny, question.resource_policy);
     }

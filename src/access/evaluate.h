@@ -1,4 +1,4 @@
-// Evaluates IAM policies: judge() decides whether a caller may perform an action on a resource,
+// Evaluates IAM policies: evaluate() decides whether a caller may perform an action on a resource,
 // given the identity, session, access key and resource policies that apply. An explicit Deny wins,
 // and otherwise an Allow is required, except for the account's root. The other functions explain a
 // decision to a person.
@@ -16,29 +16,31 @@
 #include <vector>
 
 #include "access/caller.h"
-#include "access/facts.h"
 #include "access/policy.h"
+#include "access/request_context.h"
 
 namespace hamster::access {
 
-struct Attached {
+struct AttachedPolicy {
     const Policy* policy = nullptr;  // never null
     std::string_view name;           // for explain(); may be empty
 };
 
-struct Question {
+struct EvaluationRequest {
     Caller who;
     std::string_view action;    // s3:GetObject
     std::string_view resource;  // arn:aws:s3:::bucket/key; arn:aws:s3:::* for ListAllMyBuckets
     // The request's condition keys, except those that describe the caller: aws:username,
     // aws:userid, aws:PrincipalArn, aws:PrincipalAccount and aws:PrincipalType come from `who`.
     // Never null.
-    const Facts* facts = nullptr;
+    const RequestContext* facts = nullptr;
 
-    std::span<const Attached> identity_policies;  // of the user and its groups, or of the role
-    std::span<const Attached> session_policies;   // empty: the session is not restricted
-    std::span<const Attached> key_policies;       // of an access key that may do less than its user
-    const Policy* resource_policy = nullptr;      // the bucket's, or the role's trust policy
+    std::span<const AttachedPolicy>
+        identity_policies;                             // of the user and its groups, or of the role
+    std::span<const AttachedPolicy> session_policies;  // empty: the session is not restricted
+    std::span<const AttachedPolicy>
+        key_policies;                         // of an access key that may do less than its user
+    const Policy* resource_policy = nullptr;  // the bucket's, or the role's trust policy
     // Set if a request for the object key `/a` reaches the object `a`. Whatever a policy withholds
     // for `/a` is then also withheld for `a`.
     bool drops_first_slash = false;
@@ -64,11 +66,11 @@ struct Decision {
 };
 
 // Does not allocate; any thread.
-Decision judge(const Question& question);
+Decision evaluate(const EvaluationRequest& question);
 
 // The statement that best explains a denial to a person. It is the Deny that decided, or else the
 // Allow that came closest to matching, among the policies that had to allow the request.
-struct Obstacle {
+struct DenialCause {
     // The element on which the Allow failed to match. Each value is a closer miss than the one
     // before.
     enum class Kind : std::uint8_t { kNone, kPrincipal, kResource, kCondition, kDeny };
@@ -79,11 +81,11 @@ struct Obstacle {
     // request's values.
     std::vector<std::pair<const Condition*, std::vector<std::string>>> conditions = {};
 };
-Obstacle obstacle_of(const Question& question, const Decision& refusal);
+DenialCause find_denial_cause(const EvaluationRequest& question, const Decision& refusal);
 // Returns sentences that add to the explanation of the decision, or an empty string.
-std::string explain(const Question& question, const Obstacle& obstacle);
+std::string explain(const EvaluationRequest& question, const DenialCause& obstacle);
 
 // Returns one English sentence. `decision` must be the result for the same `question`.
-std::string explain(const Question& question, const Decision& decision);
+std::string explain(const EvaluationRequest& question, const Decision& decision);
 
 }  // namespace hamster::access

@@ -28,7 +28,8 @@ class Judging : public ::testing::Test {
         resource_ = parsed(around(statements), kind);
         has_resource_ = true;
     }
-    Question question(const Caller& who, std::string_view action, std::string_view resource) {
+    EvaluationRequest question(const Caller& who, std::string_view action,
+                               std::string_view resource) {
         return {.who = who,
                 .action = action,
                 .resource = resource,
@@ -39,15 +40,15 @@ class Judging : public ::testing::Test {
                 .resource_policy = has_resource_ ? &resource_ : nullptr};
     }
     Decision ask(const Caller& who, std::string_view action, std::string_view resource) {
-        return judge(question(who, action, resource));
+        return evaluate(question(who, action, resource));
     }
     bool may(const Caller& who, std::string_view action = "s3:GetObject",
              std::string_view resource = "arn:aws:s3:::photos/a") {
         return ask(who, action, resource).allowed;
     }
     std::string told(const Caller& who, std::string_view action, std::string_view resource) {
-        const Question asked = question(who, action, resource);
-        return explain(asked, judge(asked));
+        const EvaluationRequest asked = question(who, action, resource);
+        return explain(asked, evaluate(asked));
     }
 
     KnownFacts facts_;
@@ -55,7 +56,7 @@ class Judging : public ::testing::Test {
   private:
     struct Set {
         std::vector<std::unique_ptr<Policy>> policies;
-        std::vector<Attached> attached;
+        std::vector<AttachedPolicy> attached;
     };
     std::array<Set, 3> sets_;
     Policy resource_;
@@ -228,12 +229,12 @@ TEST_F(Judging, OldPoliciesHaveNoVariables) {
     const Policy old = parsed(R"({"Version":"2008-10-17","Statement":{"Effect":"Allow","Action":"*",
         "Resource":"arn:aws:s3:::photos/${aws:username}/*"}})",
                               PolicyKind::kIdentity);
-    const std::vector<Attached> attached = {{&old, ""}};
-    Question asked = question(kAlice, "s3:GetObject", "arn:aws:s3:::photos/alice/a");
+    const std::vector<AttachedPolicy> attached = {{&old, ""}};
+    EvaluationRequest asked = question(kAlice, "s3:GetObject", "arn:aws:s3:::photos/alice/a");
     asked.identity_policies = attached;
-    EXPECT_FALSE(judge(asked).allowed);
+    EXPECT_FALSE(evaluate(asked).allowed);
     asked.resource = "arn:aws:s3:::photos/${aws:username}/a";
-    EXPECT_TRUE(judge(asked).allowed);
+    EXPECT_TRUE(evaluate(asked).allowed);
 }
 
 TEST_F(Judging, NotActionAndNotResourceMeanTheRest) {

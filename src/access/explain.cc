@@ -11,7 +11,7 @@ namespace {
 
 using By = Decision::By;
 
-std::string caller_of(const Question& question) {
+std::string caller_of(const EvaluationRequest& question) {
     switch (question.who.kind) {
         case Caller::Kind::kAnonymous:
             return "An anonymous caller";
@@ -24,7 +24,7 @@ std::string caller_of(const Question& question) {
     }
 }
 
-std::string_view resource_kind(const Question& question) {
+std::string_view resource_kind(const EvaluationRequest& question) {
     const bool is_trust =
         question.resource_policy != nullptr && question.resource_policy->kind == PolicyKind::kTrust;
     return is_trust ? "the role's trust policy" : "the bucket policy";
@@ -34,8 +34,9 @@ std::string_view resource_kind(const Question& question) {
 bool is_inline_policy(std::string_view name) { return name.starts_with("inline policy "); }
 
 // "policy readonly", or "session policy 2" when it has no name.
-std::string policy_of(const Question& question, const Decision& decision) {
-    const auto named = [&decision](std::span<const Attached> policies, std::string_view kind) {
+std::string policy_of(const EvaluationRequest& question, const Decision& decision) {
+    const auto named = [&decision](std::span<const AttachedPolicy> policies,
+                                   std::string_view kind) {
         const std::string_view name = policies[static_cast<std::size_t>(decision.policy)].name;
         if (name.empty()) return fmt::format("{} policy {}", kind, decision.policy + 1);
         return is_inline_policy(name) ? std::string(name) : fmt::format("policy {}", name);
@@ -53,22 +54,22 @@ std::string policy_of(const Question& question, const Decision& decision) {
 }
 
 // A trap of NotPrincipal: naming the caller is not enough.
-std::string_view hint(const Question& question, const Decision& decision) {
+std::string_view hint(const EvaluationRequest& question, const Decision& decision) {
     if (decision.by != By::kResource || decision.allowed) return "";
     const Statement& statement =
         question.resource_policy->statements[static_cast<std::size_t>(decision.statement)];
-    const bool is_named = (named(statement.principals, question.who) & kSelfLink) != 0;
+    const bool is_named = (named(statement.principals, question.who) & kSelfLevel) != 0;
     if (!statement.not_principal || !is_named) return "";
     return "; its NotPrincipal must also name the account, and the role of a session";
 }
 
 // "2 (Sid) of policy readonly"
-std::string statement_at(const Question& question, const Decision& place) {
+std::string statement_at(const EvaluationRequest& question, const Decision& place) {
     const std::string sid = place.sid.empty() ? "" : fmt::format(" ({})", place.sid);
     return fmt::format("{}{} of {}", place.statement + 1, sid, policy_of(question, place));
 }
 
-std::string reason(const Question& question, const Decision& decision) {
+std::string reason(const EvaluationRequest& question, const Decision& decision) {
     if (decision.statement >= 0) {
         return fmt::format("statement {} {} it{}", statement_at(question, decision),
                            decision.allowed ? "allows" : "denies", hint(question, decision));
@@ -85,7 +86,7 @@ std::string reason(const Question& question, const Decision& decision) {
     }
 }
 
-std::string_view admin_hint(const Question& question, const Decision& decision) {
+std::string_view admin_hint(const EvaluationRequest& question, const Decision& decision) {
     if (decision.allowed || decision.statement >= 0) return "";
     if (find_admin_action(question.action) == find_admin_action(kJoinTokenAction)) {
         return " Only its exact name allows this action, no wildcard.";
@@ -112,7 +113,7 @@ bool has_private_values(std::string_view key) {
            key.starts_with("s3:existingobjecttag/");
 }
 
-std::string conditions_in(const Obstacle& obstacle) {
+std::string conditions_in(const DenialCause& obstacle) {
     std::string text;
     for (const auto& [condition, values] : obstacle.conditions) {
         const bool is_private = has_private_values(condition->key);
@@ -122,18 +123,18 @@ std::string conditions_in(const Obstacle& obstacle) {
         text += fmt::format("{}The condition {} {}{} {}: the request has {}.",
                             text.empty() ? "" : " ", to_string(condition->op), condition->key,
                             is_private ? "" : " " + first_few(condition->values, text_of),
-                            obstacle.kind == Obstacle::Kind::kDeny ? "holds" : "fails",
+                            obstacle.kind == DenialCause::Kind::kDeny ? "holds" : "fails",
                             values.empty() ? "no such value" : has);
     }
     return text;
 }
 
-std::string policies_held(const Question& question) {
+std::string policies_held(const EvaluationRequest& question) {
     const Caller::Kind kind = question.who.kind;
     if (kind != Caller::Kind::kUser && kind != Caller::Kind::kRoleSession) return {};
     const std::string_view holder = kind == Caller::Kind::kUser ? "user" : "role";
     if (question.identity_policies.empty()) return fmt::format("The {} has no policy.", holder);
-    const auto name_of = [](const Attached& one) {
+    const auto name_of = [](const AttachedPolicy& one) {
         return is_inline_policy(one.name) ? std::string(one.name) : fmt::format("\"{}\"", one.name);
     };
     return fmt::format("Policies of the {}: {}.", holder,
@@ -142,24 +143,24 @@ std::string policies_held(const Question& question) {
 
 }  // namespace
 
-std::string explain(const Question& question, const Obstacle& obstacle) {
-    if (obstacle.kind == Obstacle::Kind::kNone)
+std::string explain(const EvaluationRequest& question, const DenialCause& obstacle) {
+    if (obstacle.kind == DenialCause::Kind::kNone)
         return obstacle.place.by == By::kNobody ? policies_held(question) : "";
-    if (obstacle.kind == Obstacle::Kind::kDeny) return conditions_in(obstacle);
+    if (obstacle.kind == DenialCause::Kind::kDeny) return conditions_in(obstacle);
     const std::string allows =
         fmt::format("Statement {} allows this action", statement_at(question, obstacle.place));
-    if (obstacle.kind == Obstacle::Kind::kPrincipal) {
+    if (obstacle.kind == DenialCause::Kind::kPrincipal) {
         const std::string held = policies_held(question);
         return held + (held.empty() ? "" : " ") + allows + ", but only to others.";
     }
-    if (obstacle.kind == Obstacle::Kind::kCondition)
+    if (obstacle.kind == DenialCause::Kind::kCondition)
         return allows + ", but only under a condition. " + conditions_in(obstacle);
     return fmt::format("{}, but {} on {}.", allows,
                        obstacle.statement->not_resource ? "not" : "only",
                        first_few(obstacle.statement->resources, &Pattern::text));
 }
 
-std::string explain(const Question& question, const Decision& decision) {
+std::string explain(const EvaluationRequest& question, const Decision& decision) {
     if (is_admin_action(question.action)) {
         return fmt::format("{} {} {}: {}.{}", caller_of(question),
                            decision.allowed ? "may do" : "may not do", question.action,

@@ -130,7 +130,7 @@ void take_actions(const json::object& from, PolicyKind kind, Draft* draft) {
         for (const auto& [action, twin] : kTwins) extend(action, twin);
     }
     if (kind == PolicyKind::kIdentity && !draft->allows) {
-        for (const std::string_view way : kOtherWaysToShare) extend("s3:PutBucketPolicy", way);
+        for (const std::string_view way : kOtherSharingActions) extend("s3:PutBucketPolicy", way);
     }
     draft->kept["Action"] = list_of(names);
 }
@@ -156,13 +156,13 @@ void take_resources(const json::object& from, PolicyKind kind, Draft* draft) {
 
 // One Deny is shorter than the list of all else that s3:* means. It takes away nothing that another
 // policy could allow in MinIO.
-void deny_other_ways_to_share(const std::vector<Draft>& drafts, json::array* kept) {
+void deny_other_sharing_actions(const std::vector<Draft>& drafts, json::array* kept) {
     Texts actions;
     Texts resources;
     for (const Draft& draft : drafts) {
         if (!draft.allows || !draft.obstacle.empty()) continue;
         const Texts wider = shared_only_here(draft);
-        for (const std::string_view way : kOtherWaysToShare) {
+        for (const std::string_view way : kOtherSharingActions) {
             if (wider.empty() || !covers(draft.actions, way)) continue;
             actions.emplace(way);
             resources.insert(wider.begin(), wider.end());

@@ -2,8 +2,8 @@
 // meaning in Hamster, which follows AWS. The two differ: in MinIO, for example, s3:GetObject also
 // covers s3:GetObjectVersion, and BUCKET/* also covers the bucket itself.
 //
-// The functions work on the statements as JSON. The import of MinIO's policies and minio_meaning.h
-// use them. No I/O.
+// The functions work on the statements as JSON. The import of MinIO's policies and
+// minio_semantics.h use them. No I/O.
 #pragma once
 
 #include <array>
@@ -24,7 +24,7 @@ inline constexpr std::string_view kArn = "arn:aws:s3:::";
 inline constexpr std::string_view kEverything = "arn:aws:s3:::*";
 
 // In MinIO, only s3:PutBucketPolicy can open a bucket to others. In Hamster these actions can too.
-inline constexpr auto kOtherWaysToShare = std::to_array<std::string_view>(
+inline constexpr auto kOtherSharingActions = std::to_array<std::string_view>(
     {"s3:PutBucketAcl", "s3:PutBucketOwnershipControls", "s3:PutBucketPublicAccessBlock",
      "s3:PutObjectAcl", "s3:PutObjectVersionAcl"});
 
@@ -50,8 +50,8 @@ struct Draft {
 // Translate a statement's actions and its resources into `draft`.
 void take_actions(const json::object& from, PolicyKind kind, Draft* draft);
 void take_resources(const json::object& from, PolicyKind kind, Draft* draft);
-// Appends a Deny of those kOtherWaysToShare that the drafts would allow in Hamster, but not in
+// Appends a Deny of those kOtherSharingActions that the drafts would allow in Hamster, but not in
 // MinIO.
-void deny_other_ways_to_share(const std::vector<Draft>& drafts, json::array* kept);
+void deny_other_sharing_actions(const std::vector<Draft>& drafts, json::array* kept);
 
 }  // namespace hamster::access::foreign

@@ -1,4 +1,4 @@
-// judge() runs for every request: it must not allocate.
+// evaluate() runs for every request: it must not allocate.
 #include <cstdlib>
 #include <new>
 
@@ -44,18 +44,18 @@ TEST(Heap, JudgingLeavesItAlone) {
     const Policy bucket = parsed(around(R"({"Effect": "Deny", "Principal": {"AWS": "444455556666"},
         "Action": "s3:*", "Resource": "arn:aws:s3:::photos/*"})"),
                                  PolicyKind::kBucket);
-    const std::vector<Attached> attached = {{&user, "user"}};
+    const std::vector<AttachedPolicy> attached = {{&user, "user"}};
     for (const std::string_view action : {"s3:GetObject", "kms:Decrypt"}) {
-        const Question question{.who = kAlice,
-                                .action = action,
-                                .resource = "arn:aws:s3:::photos/alice/a",
-                                .facts = &facts,
-                                .identity_policies = attached,
-                                .session_policies = {},
-                                .key_policies = {},
-                                .resource_policy = &bucket};
+        const EvaluationRequest question{.who = kAlice,
+                                         .action = action,
+                                         .resource = "arn:aws:s3:::photos/alice/a",
+                                         .facts = &facts,
+                                         .identity_policies = attached,
+                                         .session_policies = {},
+                                         .key_policies = {},
+                                         .resource_policy = &bucket};
         const std::size_t before = allocations;
-        const Decision decision = judge(question);
+        const Decision decision = evaluate(question);
         EXPECT_EQ(allocations, before);
         EXPECT_TRUE(decision.allowed);
     }

@@ -9,7 +9,7 @@
 #include "access/admin_actions.h"
 #include "access/document.h"
 #include "access/elements.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::access {
 

@@ -8,9 +8,9 @@
 #include <ranges>
 
 #include "access/admin_actions.h"
-#include "access/no_facts.h"
-#include "access/refusal.h"
-#include "base/letters.h"
+#include "access/empty_request_context.h"
+#include "access/parse_error.h"
+#include "base/ascii_case.h"
 #include "base/result.h"
 #include "base/typos.h"
 
@@ -129,7 +129,7 @@ std::vector<std::string_view> names_of_all_actions() {
 
 bool stands_for_any(const Pattern& action, auto names) {
     return std::ranges::any_of(names, [&action](std::string_view name) {
-        return action.matches(name, Pattern::Reading::kIgnoringCase, NoFacts()) == true;
+        return action.matches(name, Pattern::Reading::kIgnoringCase, EmptyRequestContext()) == true;
     });
 }
 
@@ -142,7 +142,7 @@ std::string_view likely_meant(std::string_view typed, std::span<const std::strin
         if (!name.starts_with(service) || typed.size() > name.size() + kMostTypos ||
             name.size() > typed.size() + kMostTypos)
             continue;
-        const std::size_t typos = base::typos_between(typed, base::lower_case(name));
+        const std::size_t typos = base::edit_distance(typed, base::lower_case(name));
         if (typos < least) meant = name;
         least = std::min(least, typos);
     }
@@ -159,7 +159,7 @@ std::string likely_meant_start(std::string_view typed, std::span<const std::stri
         if (!name.starts_with(service) || start.size() > name.size() + 1) continue;
         for (const std::size_t size : {start.size() - 1, start.size(), start.size() + 1}) {
             const std::string_view part = name.substr(0, size);
-            const std::size_t typos = base::typos_between(start, base::lower_case(part));
+            const std::size_t typos = base::edit_distance(start, base::lower_case(part));
             if (typos == 0) return "";
             if (typos == 1) meant = fmt::format("{}*", part);
         }
@@ -181,7 +181,7 @@ PolicyResult<> check_spelling(const Pattern& action, PolicyKind kind) {
     const std::string meant = action.is_fixed() ? std::string(likely_meant(typed, names))
                                                 : likely_meant_start(typed, names);
     if (meant.empty() && !typed.starts_with("s3:")) return {};
-    return refuse(kind, Fault::kSyntax, action.line(),
+    return refuse(kind, PolicyDefect::kSyntax, action.line(),
                   misspelled_text("action", action.text(), meant));
 }
 
@@ -192,7 +192,7 @@ PolicyResult<> check_spelling(const Condition& condition, PolicyKind kind) {
     const std::string_view name = key.contains('/') ? key.substr(0, key.find('/') + 1) : key;
     const std::string_view meant = likely_meant(name, kKeysOfRequests);
     if (meant.empty() ? !key.starts_with("s3:") : base::same_ignoring_case(meant, name)) return {};
-    return refuse(kind, Fault::kSyntax, condition.values.front().text.line(),
+    return refuse(kind, PolicyDefect::kSyntax, condition.values.front().text.line(),
                   misspelled_text("condition key", key, meant));
 }
 
@@ -254,7 +254,8 @@ PolicyResult<> check_admitted(const Statement& allowing) {
             "before July 2026; project_path:NAME/* at GitLab; else "
             "organization:NAME:*. Or add StringEquals on a claim such as repository_owner_id",
             provider);
-        return refuse(PolicyKind::kTrust, Fault::kSyntax, allowing.actions.front().line(), what);
+        return refuse(PolicyKind::kTrust, PolicyDefect::kSyntax, allowing.actions.front().line(),
+                      what);
     }
     return {};
 }
@@ -284,7 +285,7 @@ bool matches_an_action(const Pattern& action) {
 
 std::span<const std::string_view> keys_of_requests() { return kKeysOfRequests; }
 
-bool chooses_people(const Condition& condition) {
+bool restricts_subjects(const Condition& condition) {
     const auto is_narrow = [](const ConditionValue& value) {
         return value.text.text().find_first_not_of("*?") != std::string::npos;
     };

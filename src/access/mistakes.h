@@ -24,6 +24,6 @@ std::span<const std::string_view> keys_of_requests();
 
 // Whether only the tokens of certain users meet the condition. A condition on the audience does not
 // count, because that is the same for all users of a client.
-bool chooses_people(const Condition& condition);
+bool restricts_subjects(const Condition& condition);
 
 }  // namespace hamster::access

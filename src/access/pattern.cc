@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -113,7 +113,8 @@ bool Pattern::is_fixed() const {
 
 // A key with several values cannot be a variable: AWS, "Single-valued vs. multivalued context
 // keys".
-std::optional<std::string_view> Pattern::value_of(const Piece& piece, const Facts& facts) const {
+std::optional<std::string_view> Pattern::value_of(const Piece& piece,
+                                                  const RequestContext& facts) const {
     if (piece.kind == Kind::kLiteral) return cut(piece.range);
     const std::span<const std::string_view> values = facts.find(cut(piece.range));
     if (values.size() == 1) return values.front();
@@ -125,7 +126,8 @@ std::optional<std::string_view> Pattern::value_of(const Piece& piece, const Fact
 // between two stars may always sit at the first place that it fits.
 class Pattern::Walk {
   public:
-    Walk(const Pattern& pattern, std::string_view text, Reading reading, const Facts& facts)
+    Walk(const Pattern& pattern, std::string_view text, Reading reading,
+         const RequestContext& facts)
         : pattern_(pattern), text_(text), reading_(reading), facts_(facts) {}
 
     bool run() {
@@ -177,7 +179,7 @@ class Pattern::Walk {
     const Pattern& pattern_;
     std::string_view text_;
     Reading reading_;
-    const Facts& facts_;
+    const RequestContext& facts_;
     std::size_t at_ = 0;
     std::size_t bound_ = 0;  // no wildcard takes a colon before it
 };
@@ -192,7 +194,7 @@ void Pattern::set_front() {
 }
 
 std::optional<bool> Pattern::compare(std::string_view text, Reading reading,
-                                     const Facts& facts) const {
+                                     const RequestContext& facts) const {
     if (has_variables_) {
         for (const Piece& piece : pieces_) {
             if (piece.kind == Kind::kVariable && !value_of(piece, facts)) return std::nullopt;

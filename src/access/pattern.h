@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "access/facts.h"
+#include "access/request_context.h"
 
 namespace hamster::access {
 
@@ -27,7 +27,7 @@ struct Line {
 // A quick filter on the literal prefix of a pattern: its length and its last eight characters. ARNs
 // all begin alike, so those characters tell patterns apart, without a heap access. A prefix of
 // length 0 fits every text.
-struct Front {
+struct LiteralPrefix {
     std::uint64_t end = 0;  // 0: there are fewer than eight
     std::uint32_t length = 0;
 
@@ -38,7 +38,7 @@ struct Front {
         std::memcpy(&there, text.data() + length - sizeof there, sizeof there);
         return there == end;
     }
-    bool operator==(const Front&) const = default;
+    bool operator==(const LiteralPrefix&) const = default;
 };
 
 class Pattern {
@@ -61,7 +61,7 @@ class Pattern {
     // Returns nullopt if a variable has no value, so that nothing can be compared. Does not
     // allocate.
     [[nodiscard]] std::optional<bool> matches(std::string_view text, Reading reading,
-                                              const Facts& facts) const {
+                                              const RequestContext& facts) const {
         if (!has_variables_ && reading != Reading::kIgnoringCase && !front_.may_begin(text))
             return false;
         return compare(text, reading, facts);
@@ -71,7 +71,7 @@ class Pattern {
     [[nodiscard]] const std::string& text() const { return text_; }
     // The prefix with which every match begins.
     [[nodiscard]] std::string_view front() const { return cut({0, front_.length}); }
-    [[nodiscard]] Front short_front() const { return front_; }
+    [[nodiscard]] LiteralPrefix short_front() const { return front_; }
     [[nodiscard]] Line line() const { return line_; }
     // Counts the ? wildcards and variables after the first *. Matching retries them for every
     // character that the * consumes.
@@ -103,14 +103,14 @@ class Pattern {
         return std::string_view(text_).substr(range.begin, range.length);
     }
     [[nodiscard]] std::optional<std::string_view> value_of(const Piece& piece,
-                                                           const Facts& facts) const;
+                                                           const RequestContext& facts) const;
 
     void set_front();
     [[nodiscard]] std::optional<bool> compare(std::string_view text, Reading reading,
-                                              const Facts& facts) const;
+                                              const RequestContext& facts) const;
 
     std::string text_;
-    Front front_;
+    LiteralPrefix front_;
     bool has_variables_ = false;
     Line line_;
     std::vector<Piece> pieces_;

@@ -7,9 +7,9 @@
 
 #include "access/document.h"
 #include "access/elements.h"
-#include "access/minio_meaning.h"
-#include "access/refusal.h"
-#include "base/letters.h"
+#include "access/minio_semantics.h"
+#include "access/parse_error.h"
+#include "base/ascii_case.h"
 #include "base/result.h"
 
 namespace hamster::access {
@@ -19,7 +19,7 @@ namespace {
 void add_statement(Policy* policy, Statement statement) {
     const std::size_t place = policy->statements.size();
     if (statement.not_resource || statement.resources.empty()) {
-        policy->leads.push_back({Front(), place});
+        policy->leads.push_back({LiteralPrefix(), place});
     } else {
         for (const Pattern& one : statement.resources)
             policy->leads.push_back({one.short_front(), place});
@@ -36,7 +36,7 @@ PolicyResult<> check_elements(const Node& node, std::span<const std::string_view
                               PolicyKind kind) {
     for (const Node& element : node.items) {
         if (std::ranges::find(known, element.name) != known.end()) continue;
-        return refuse(kind, Fault::kUnknownElement, element.line,
+        return refuse(kind, PolicyDefect::kUnknownElement, element.line,
                       fmt::format("there is no element '{}' here", element.name), element.name);
     }
     return {};
@@ -47,7 +47,8 @@ PolicyResult<std::string> text_of(const Node& node, std::string_view element, Po
     const Node* found = node.find(element);
     if (found == nullptr) return std::string();
     if (found->kind == Node::Kind::kText) return found->text;
-    return refuse(kind, Fault::kSyntax, found->line, fmt::format("{} takes a text", element));
+    return refuse(kind, PolicyDefect::kSyntax, found->line,
+                  fmt::format("{} takes a text", element));
 }
 
 // An element and its opposite: a statement has one of them at most.
@@ -59,7 +60,7 @@ PolicyResult<Either> either(const Node& node, std::string_view name, PolicyKind 
     const Node* element = node.find(name);
     const Node* opposite = node.find("Not" + std::string(name));
     if (element != nullptr && opposite != nullptr) {
-        return refuse(kind, Fault::kTwice, opposite->line,
+        return refuse(kind, PolicyDefect::kTwice, opposite->line,
                       fmt::format("{0} and Not{0} in one statement", name), name);
     }
     return Either{element != nullptr ? element : opposite, opposite != nullptr};
@@ -68,12 +69,12 @@ PolicyResult<Either> either(const Node& node, std::string_view name, PolicyKind 
 // S3 takes Effect in any case.
 PolicyResult<Effect> read_effect(const Node& node, PolicyKind kind) {
     if (node.find("Effect") == nullptr) {
-        return refuse(kind, Fault::kNoEffect, node.line, "a statement without Effect");
+        return refuse(kind, PolicyDefect::kNoEffect, node.line, "a statement without Effect");
     }
     TRY_ASSIGN(const std::string effect, text_of(node, "Effect", kind));
     if (base::same_ignoring_case(effect, "Allow")) return Effect::kAllow;
     if (base::same_ignoring_case(effect, "Deny")) return Effect::kDeny;
-    return refuse(kind, Fault::kEffect, node.find("Effect")->line,
+    return refuse(kind, PolicyDefect::kEffect, node.find("Effect")->line,
                   fmt::format("Effect is Allow or Deny, not '{}'", effect), effect);
 }
 
@@ -83,20 +84,20 @@ PolicyResult<> add_principals(const Node& node, Dialect dialect, Statement& stat
         dialect.kind == PolicyKind::kBucket || dialect.kind == PolicyKind::kTrust;
     if (principal.element == nullptr) {
         if (!names_one) return {};
-        return refuse(dialect.kind, Fault::kNoPrincipal, node.line,
+        return refuse(dialect.kind, PolicyDefect::kNoPrincipal, node.line,
                       "a statement without Principal");
     }
     const Line line = principal.element->line;
     if (!names_one) {
-        return refuse(dialect.kind, Fault::kHasPrincipal, line,
+        return refuse(dialect.kind, PolicyDefect::kHasPrincipal, line,
                       "a policy that belongs to somebody names no Principal");
     }
     if (principal.is_not && dialect.kind == PolicyKind::kTrust) {
-        return refuse(dialect.kind, Fault::kForbidden, line, "a role's policy has no NotPrincipal",
-                      "NotPrincipal");
+        return refuse(dialect.kind, PolicyDefect::kForbidden, line,
+                      "a role's policy has no NotPrincipal", "NotPrincipal");
     }
     if (principal.is_not && statement.effect == Effect::kAllow) {
-        return refuse(dialect.kind, Fault::kNotPrincipalAllows, line,
+        return refuse(dialect.kind, PolicyDefect::kNotPrincipalAllows, line,
                       "NotPrincipal goes with Deny only");
     }
     statement.not_principal = principal.is_not;
@@ -116,14 +117,15 @@ std::size_t retried_in(const Statement& statement) {
 
 PolicyResult<> check_retried(std::size_t count, PolicyKind kind, Line line) {
     if (count <= kMostRetried) return {};
-    return refuse(kind, Fault::kSyntax, line,
+    return refuse(kind, PolicyDefect::kSyntax, line,
                   fmt::format("more than {} '?' and variables behind a '*'", kMostRetried));
 }
 
 PolicyResult<> add_actions(const Node& node, Dialect dialect, Statement& statement) {
     TRY_ASSIGN(const Either action, either(node, "Action", dialect.kind));
     if (action.element == nullptr) {
-        return refuse(dialect.kind, Fault::kNoAction, node.line, "a statement without Action");
+        return refuse(dialect.kind, PolicyDefect::kNoAction, node.line,
+                      "a statement without Action");
     }
     statement.not_action = action.is_not;
     TRY_ASSIGN(statement.actions, parse_actions(*action.element, dialect));
@@ -138,10 +140,11 @@ PolicyResult<> add_resources(const Node& node, Dialect dialect, Statement& state
     const bool is_trust = dialect.kind == PolicyKind::kTrust;
     if (resource.element == nullptr) {
         if (is_trust) return {};
-        return refuse(dialect.kind, Fault::kNoResource, node.line, "a statement without Resource");
+        return refuse(dialect.kind, PolicyDefect::kNoResource, node.line,
+                      "a statement without Resource");
     }
     if (is_trust) {
-        return refuse(dialect.kind, Fault::kForbidden, resource.element->line,
+        return refuse(dialect.kind, PolicyDefect::kForbidden, resource.element->line,
                       "a role's policy is about that role and names no resource",
                       resource.element->name);
     }
@@ -152,7 +155,7 @@ PolicyResult<> add_resources(const Node& node, Dialect dialect, Statement& state
 
 PolicyResult<Statement> read_statement(const Node& node, Dialect dialect) {
     if (node.kind != Node::Kind::kObject) {
-        return refuse(dialect.kind, Fault::kSyntax, node.line, "a statement is an object");
+        return refuse(dialect.kind, PolicyDefect::kSyntax, node.line, "a statement is an object");
     }
     TRY(check_elements(node, kElementsOfStatement, dialect.kind));
     Statement statement;
@@ -165,7 +168,7 @@ PolicyResult<Statement> read_statement(const Node& node, Dialect dialect) {
         TRY_ASSIGN(statement.conditions, parse_conditions(*conditions, dialect));
     }
     if (dialect.kind == PolicyKind::kBucket) {
-        TRY(check_reach(statement, node.line));
+        TRY(check_applicability(statement, node.line));
     }
     return statement;
 }
@@ -176,7 +179,7 @@ PolicyResult<bool> read_version(const Node& document, PolicyKind kind) {
     const Node* version = document.find("Version");
     if (version == nullptr || version->text == "2008-10-17") return false;
     if (version->text == "2012-10-17") return true;
-    return refuse(kind, Fault::kVersion, version->line,
+    return refuse(kind, PolicyDefect::kVersion, version->line,
                   fmt::format("Version is 2012-10-17 or 2008-10-17, not '{}'", version->text));
 }
 
@@ -197,13 +200,14 @@ PolicyResult<Policy> parse_policy(std::string_view json, PolicyKind kind) {
     TRY_ASSIGN(policy.id, text_of(document, "Id", kind));
     const Node* statements = document.find("Statement");
     if (statements == nullptr) {
-        return refuse(kind, Fault::kNoStatement, document.line, "a policy without Statement");
+        return refuse(kind, PolicyDefect::kNoStatement, document.line,
+                      "a policy without Statement");
     }
     std::size_t retried = 0;
     for (const Node& node : list_of(*statements)) {
         TRY_ASSIGN(Statement statement, read_statement(node, {kind, policy.has_variables}));
         if (repeats_sid(policy, statement)) {
-            return refuse(kind, Fault::kSidTwice, node.line,
+            return refuse(kind, PolicyDefect::kSidTwice, node.line,
                           fmt::format("a second statement '{}'", statement.sid));
         }
         retried += retried_in(statement);
@@ -211,7 +215,7 @@ PolicyResult<Policy> parse_policy(std::string_view json, PolicyKind kind) {
         add_statement(&policy, std::move(statement));
     }
     if (!policy.statements.empty()) return policy;
-    return refuse(kind, Fault::kEmptyStatement, statements->line, "Statement is empty");
+    return refuse(kind, PolicyDefect::kEmptyStatement, statements->line, "Statement is empty");
 }
 
 PolicyResult<> check_keys(const Policy& policy) {
@@ -219,7 +223,7 @@ PolicyResult<> check_keys(const Policy& policy) {
         for (const Condition& condition : statement.conditions) {
             if (condition.key != "aws:groups" && !condition.key.starts_with("ldap:")) continue;
             return refuse(
-                policy.kind, Fault::kKey, Line{},
+                policy.kind, PolicyDefect::kKey, Line{},
                 fmt::format(
                     "Hamster has no condition {}. Attach a policy to the group or user instead",
                     condition.key),
@@ -251,7 +255,7 @@ PolicyResult<> check_size(std::string_view json, PolicyKind kind, std::size_t mo
     if (bytes > most_bytes && kind == PolicyKind::kIdentity && parse_policy(json, kind))
         bytes = bytes_without_white_space(as_written_for_minio(json));
     if (bytes <= most_bytes) return {};
-    return refuse(kind, Fault::kTooLong, Line{},
+    return refuse(kind, PolicyDefect::kTooLong, Line{},
                   fmt::format("too large: {} bytes without white space; at most {} are allowed",
                               bytes, most_bytes),
                   std::to_string(most_bytes));

@@ -75,12 +75,12 @@ struct Policy {
     // An index of resource prefixes, by which evaluation quickly skips the many statements that
     // concern other resources. A statement can apply only if one of its prefixes fits. In the order
     // of the statements.
-    struct Lead {
-        Front resource;
+    struct ResourcePrefix {
+        LiteralPrefix resource;
         std::size_t statement = 0;
-        bool operator==(const Lead&) const = default;
+        bool operator==(const ResourcePrefix&) const = default;
     };
-    std::vector<Lead> leads;
+    std::vector<ResourcePrefix> leads;
     bool operator==(const Policy&) const = default;
 };
 

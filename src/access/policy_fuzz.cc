@@ -14,7 +14,7 @@ namespace {
 using namespace hamster::access;
 
 // Every key has the same values: pieces of the document.
-class PiecesOf final : public Facts {
+class PiecesOf final : public RequestContext {
   public:
     explicit PiecesOf(std::string_view text)
         : values_{text.substr(0, text.size() / 2), text.substr(text.size() / 2)} {}
@@ -37,9 +37,9 @@ void try_kind(std::string_view json, PolicyKind kind) {
     const auto again = parse_policy(to_json(*policy), kind);
     HAMSTER_ASSERT(again && *again == *policy, to_json(*policy));
     const bool names_a_resource = kind == PolicyKind::kBucket || kind == PolicyKind::kTrust;
-    const std::array<Attached, 1> attached = {{{&*policy, "fuzzed"}}};
+    const std::array<AttachedPolicy, 1> attached = {{{&*policy, "fuzzed"}}};
     const PiecesOf facts(json);
-    const Question question{
+    const EvaluationRequest question{
         .who = {.kind = Caller::Kind::kUser, .account = "111122223333", .arn = json, .name = "a"},
         .action = "s3:GetObject",
         .resource = "arn:aws:s3:::b/a",
@@ -48,7 +48,7 @@ void try_kind(std::string_view json, PolicyKind kind) {
         .session_policies = {},
         .key_policies = {},
         .resource_policy = names_a_resource ? &*policy : nullptr};
-    HAMSTER_ASSERT(explain(question, judge(question)).ends_with('.'));
+    HAMSTER_ASSERT(explain(question, evaluate(question)).ends_with('.'));
     if (kind == PolicyKind::kBucket) {
         (void)is_public(*policy);
         (void)check_bucket(*policy, "b");

@@ -62,22 +62,22 @@ std::optional<Principal> parse_aws(std::string_view text) {
     return parse_arn(text);
 }
 
-Links named_by(const Principal& principal, const Caller& who) {
-    const auto self_if = [](bool same) { return same ? kSelfLink : Links{0}; };
+PrincipalLevels named_by(const Principal& principal, const Caller& who) {
+    const auto self_if = [](bool same) { return same ? kSelfLevel : PrincipalLevels{0}; };
     const std::string_view text = principal.text;
     switch (principal.kind) {
         case Principal::Kind::kEveryone:
-            return kAccountLink | kParentLink | kSelfLink;
+            return kAccountLevel | kParentLevel | kSelfLevel;
         case Principal::Kind::kAccount:
             if (text != who.account) return 0;
-            return who.kind == Caller::Kind::kRoot ? kAccountLink | kSelfLink : kAccountLink;
+            return who.kind == Caller::Kind::kRoot ? kAccountLevel | kSelfLevel : kAccountLevel;
         case Principal::Kind::kArn:
-            if (text == who.parent_arn) return kParentLink;
+            if (text == who.parent_arn) return kParentLevel;
             return self_if(text == who.arn);
         case Principal::Kind::kId:
             // "AROA...:session" belongs to the role AROA...
             if (text != who.id.substr(0, who.id.find(':'))) return 0;
-            return text == who.id ? kSelfLink : kParentLink;
+            return text == who.id ? kSelfLevel : kParentLevel;
         case Principal::Kind::kCanonicalUser:
             return self_if(text == who.canonical_id);
         case Principal::Kind::kFederated:
@@ -105,15 +105,15 @@ std::optional<Principal> parse_principal(std::string_view type, std::string_view
     return std::nullopt;
 }
 
-Links links_of(const Caller& who) {
-    Links links = kSelfLink;
-    if (!who.account.empty()) links |= kAccountLink;
-    if (!who.parent_arn.empty()) links |= kParentLink;
+PrincipalLevels levels_of(const Caller& who) {
+    PrincipalLevels links = kSelfLevel;
+    if (!who.account.empty()) links |= kAccountLevel;
+    if (!who.parent_arn.empty()) links |= kParentLevel;
     return links;
 }
 
-Links named(std::span<const Principal> principals, const Caller& who) {
-    Links links = 0;
+PrincipalLevels named(std::span<const Principal> principals, const Caller& who) {
+    PrincipalLevels links = 0;
     for (const Principal& principal : principals) links |= named_by(principal, who);
     return links;
 }

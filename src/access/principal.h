@@ -34,14 +34,14 @@ std::optional<Principal> parse_principal(std::string_view type, std::string_view
 
 // A bit set of the levels at which a caller can be named. A caller is several principals at once:
 // its account, its role if it is a session, and itself. A larger value is more specific.
-using Links = std::uint8_t;
-inline constexpr Links kAccountLink = 1;
-inline constexpr Links kParentLink = 2;  // the role of a session
-inline constexpr Links kSelfLink = 4;
+using PrincipalLevels = std::uint8_t;
+inline constexpr PrincipalLevels kAccountLevel = 1;
+inline constexpr PrincipalLevels kParentLevel = 2;  // the role of a session
+inline constexpr PrincipalLevels kSelfLevel = 4;
 
 // The levels that this caller has.
-Links links_of(const Caller& who);
+PrincipalLevels levels_of(const Caller& who);
 // The levels at which one of `principals` names this caller.
-Links named(std::span<const Principal> principals, const Caller& who);
+PrincipalLevels named(std::span<const Principal> principals, const Caller& who);
 
 }  // namespace hamster::access

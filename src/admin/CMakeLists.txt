@@ -1,25 +1,25 @@
 hamster_room(admin
     SOURCES
-        api.cc openapi.cc request_reader.cc sent_back.cc
-        call.cc change_log.cc control.cc credentials.cc dispatch.cc endpoints.cc
-        fields.cc http_server.cc identities.cc key_uses.cc
-        metadata_backup.cc operation.cc root_pairs.cc usage_survey.cc
-        alarms/alarm.cc alarms/alarm_watch.cc alarms/assessment.cc alarms/cluster_alarms.cc
-        alarms/node_alarms.cc alarms/own_concerns.cc alarms/standing_alarms.cc
-        alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/key_watch.cc
+        api.cc openapi.cc request_reader.cc echoed_response.cc
+        call.cc change_log.cc control_socket.cc credentials.cc dispatch.cc monitoring_handler.cc
+        fields.cc http_server.cc identities.cc key_use_tracker.cc
+        metadata_backup.cc operation.cc root_key_pairs.cc usage_survey.cc
+        alarms/alarm.cc alarms/alarm_monitor.cc alarms/assessment.cc alarms/cluster_alarms.cc
+        alarms/node_alarms.cc alarms/self_check.cc alarms/alarm_debouncer.cc
+        alarms/health_checks.cc alarms/key_alarms.cc alarms/key_comparison.cc alarms/master_key_unlocker.cc
         alarms/own_health.cc alarms/site_alarms.cc metrics/site_gauges.cc
         ops/compression.cc ops/feed/audit_reads.cc
         ops/site/consent.cc
         ops/disks/disk_names.cc ops/disks/disk_status.cc ops/disks/disks.cc ops/disks/free_paths.cc
         ops/disks/own_disks.cc alarms/disk_alarms.cc metrics/disk_gauges.cc
         ops/access.cc ops/backup.cc ops/chosen_pairs.cc ops/cluster_status.cc ops/durability.cc
-        ops/feed/audit_export.cc ops/copies.cc ops/history.cc
+        ops/feed/audit_export.cc ops/store_copies.cc ops/second_history.cc
         ops/transfer/imports.cc
-        ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/locks.cc ops/feed/restore.cc
+        ops/encryption.cc ops/feed/events.cc ops/feed/feed_settings.cc ops/layout.cc ops/object_lock.cc ops/feed/restore.cc
         ops/declare/export.cc
         ops/losses.cc ops/lost_secrets.cc ops/master_keys.cc ops/members.cc ops/rotation.cc ops/settings.cc ops/sign_on.cc ops/status.cc
         ops/transfer/import_iam.cc
-        ops/ask_members.cc ops/live/jobs.cc ops/redaction.cc ops/report.cc ops/live/trace.cc
+        ops/query_members.cc ops/live/jobs.cc ops/redaction.cc ops/report.cc ops/live/trace.cc
         ops/buckets.cc ops/free_space.cc
         ops/publish.cc ops/unsafe_objects.cc ops/usage.cc ops/user_keys.cc ops/users.cc
         ops/feed/target_status.cc ops/feed/webhooks.cc
@@ -31,7 +31,7 @@ hamster_room(admin
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
         ops/transfer/replica_consent.cc ops/transfer/import_report.cc ops/transfer/comparison_run.cc
         ops/transfer/link_comparison.cc
-        ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/recorder.cc
+        ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/metrics_recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     COLD . BUT credentials|root_pairs
     UNITS ops/declare/ ops/feed/|ops/transfer/ ops/ operation.cc
@@ -44,7 +44,7 @@ hamster_test(admin SOURCES
     metrics/activity_test.cc metrics/disk_trend_test.cc metrics/history_test.cc metrics/totals_test.cc
     request_reader_test.cc wording/operation_words_test.cc
     change_log_test.cc fields_test.cc openapi_test.cc operation_test.cc ops/free_space_test.cc ops/redaction_test.cc
-    alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/standing_alarms_test.cc)
+    alarms/assessment_test.cc alarms/key_comparison_test.cc alarms/alarm_debouncer_test.cc)
 if(BUILD_TESTING)
     target_compile_definitions(admin_test PRIVATE HAMSTER_ADMIN_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata")
 endif()

@@ -6,7 +6,7 @@
 
 #include "admin/backend.h"
 #include "admin/dispatch.h"
-#include "iam/giving.h"
+#include "iam/privilege_escalation.h"
 #include "s3/auth/authorize.h"
 #include "s3/trace/reason.h"
 
@@ -22,9 +22,9 @@ std::unexpected<Error> access_denied(std::string why) {
 
 }  // namespace
 
-class Api::SignedEntrance final : public Entrance {
+class Api::SignedEndpoint final : public RequestEndpoint {
   public:
-    SignedEntrance(Api* api, const s3::VerifiedQuery* query, std::string_view via)
+    SignedEndpoint(Api* api, const s3::VerifiedQuery* query, std::string_view via)
         : api_(api),
           query_(query),
           changer_{query->head(), query->identity(), query->request_id(), via} {}
@@ -32,7 +32,8 @@ class Api::SignedEntrance final : public Entrance {
     [[nodiscard]] Caller caller() const override { return &query_->identity(); }
 
     Task<Result<void>> admit(const Operation* operation) override {
-        if (operation->has(kSocketOnly)) co_return std::unexpected(needs_socket(operation->name));
+        if (operation->has(kSocketOnly))
+            co_return std::unexpected(socket_only_error(operation->name));
         CO_TRY_ASSIGN(auto confirmed, co_await api_->confirm(query_));
         const auto allowed =
             s3::authorize_admin(&api_->context_, *query_, s3::rights_of(confirmed.identity),
@@ -41,8 +42,8 @@ class Api::SignedEntrance final : public Entrance {
         reason_ = allowed.error().reason;
         co_return access_denied(allowed.error().message);
     }
-    Result<void> admit_to_bucket(const meta::View& view, const proto::Bucket& bucket,
-                                 std::string_view permission) override {
+    Result<void> authorize_for_bucket(const meta::View& view, const proto::Bucket& bucket,
+                                      std::string_view permission) override {
         const auto allowed =
             s3::authorize_in_bucket(&api_->context_, view, *query_, bucket, permission);
         if (allowed) return {};
@@ -55,14 +56,15 @@ class Api::SignedEntrance final : public Entrance {
     // For the trace, if a policy has refused it.
     [[nodiscard]] const s3::SharedReason& reason() const { return reason_; }
 
-    [[nodiscard]] Change change(const Operation& operation, std::string_view body) const override {
+    [[nodiscard]] AuditedChange change(const Operation& operation,
+                                       std::string_view body) const override {
         return {operation, body, &changer_, &api_->context_};
     }
 
   private:
     Api* api_;
     const s3::VerifiedQuery* query_;
-    s3::Changer changer_;
+    s3::RequestSender changer_;
     s3::SharedReason reason_;
 };
 
@@ -89,32 +91,32 @@ Task<Result<Api::Confirmed>> Api::confirm(const s3::VerifiedQuery* query) {
     co_return Confirmed{**who, level.level()};
 }
 
-Task<HttpAnswer> Api::call(const s3::VerifiedQuery* query, std::string path, std::string body,
-                           std::string_view via) {
+Task<HttpResponse> Api::call(const s3::VerifiedQuery* query, std::string path, std::string body,
+                             std::string_view via) {
     context_.world = node_->control;
     context_.trace = node_->trace;
-    SignedEntrance entrance(this, query, via);
+    SignedEndpoint request_endpoint(this, query, via);
     HttpRequest request{query->head().method, std::move(path), std::move(body)};
     for (const s3::QueryParam& one : query->head().query) request.parameters.push_back(one.name);
-    HttpAnswer answer = co_await dispatch(node_, &entrance, std::move(request));
-    answer.reason = entrance.reason();
+    HttpResponse answer = co_await dispatch(node_, &request_endpoint, std::move(request));
+    answer.reason = request_endpoint.reason();
     co_return answer;
 }
 
-Task<HttpAnswer> Api::admit(const s3::VerifiedQuery* query, const Operation* operation,
-                            std::string_view via) {
+Task<HttpResponse> Api::admit(const s3::VerifiedQuery* query, const Operation* operation,
+                              std::string_view via) {
     context_.world = node_->control;
     context_.trace = node_->trace;
-    SignedEntrance entrance(this, query, via);
-    const auto admitted = co_await entrance.admit(operation);
-    if (admitted) co_return HttpAnswer();
+    SignedEndpoint request_endpoint(this, query, via);
+    const auto admitted = co_await request_endpoint.admit(operation);
+    if (admitted) co_return HttpResponse();
     if (operation->has(kChanges)) {
         const auto record =
-            entrance.change(*operation, "").record(std::unexpected(admitted.error()));
+            request_endpoint.change(*operation, "").record(std::unexpected(admitted.error()));
         if (record) record->write();
     }
-    HttpAnswer answer = error_answer(admitted.error());
-    answer.reason = entrance.reason();
+    HttpResponse answer = error_response(admitted.error());
+    answer.reason = request_endpoint.reason();
     co_return answer;
 }
 

@@ -4,8 +4,8 @@
 // The caller's policies must allow the operation's admin action, evaluated on a linearizable view
 // of the metadata. Root's own key pairs need no view, so root can use a node that has no quorum.
 // Operations marked `kSocketOnly` and fields marked `kNeedsSocket` are reserved for the local
-// control socket (admin/control.h), and are refused even for root. Runs on the control loop, the
-// thread that runs Raft.
+// control socket (admin/control_socket.h), and are refused even for root. Runs on the control loop,
+// the thread that runs Raft.
 #pragma once
 
 #include <cstdint>
@@ -30,17 +30,17 @@ class Api {
     // Runs the operation at `path`. `query` is the authenticated request, and must outlive the
     // task. `via` is a string literal that names the endpoint in logs, such as "signature" or
     // "console".
-    runtime::Task<HttpAnswer> call(const s3::VerifiedQuery* query, std::string path,
-                                   std::string body, std::string_view via);
+    runtime::Task<HttpResponse> call(const s3::VerifiedQuery* query, std::string path,
+                                     std::string body, std::string_view via);
     // Performs only the authorization step of call(). Returns status 200, or the refusal, which is
     // logged as call() would log it.
-    runtime::Task<HttpAnswer> admit(const s3::VerifiedQuery* query, const Operation* operation,
-                                    std::string_view via);
+    runtime::Task<HttpResponse> admit(const s3::VerifiedQuery* query, const Operation* operation,
+                                      std::string_view via);
     // Returns the admin actions that the caller's policies allow.
     runtime::Task<Result<std::vector<std::string>>> actions_of(const s3::VerifiedQuery* query);
 
   private:
-    class SignedEntrance;
+    class SignedEndpoint;
     // The caller's identity, re-read from the current metadata.
     struct Confirmed {
         s3::Identity identity;

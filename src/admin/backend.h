@@ -12,17 +12,17 @@
 
 #include "admin/alarms/health_checks.h"
 #include "admin/alarms/key_alarms.h"
-#include "admin/alarms/key_watch.h"
+#include "admin/alarms/master_key_unlocker.h"
 #include "admin/disk_control.h"
 #include "admin/identities.h"
 #include "admin/metadata_backup.h"
 #include "admin/node_facts.h"
-#include "admin/root_pairs.h"
+#include "admin/root_key_pairs.h"
 #include "admin/usage_survey.h"
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "cluster/cluster.h"
-#include "disks/watch.h"
+#include "disks/health_monitor.h"
 #include "jobs/runner.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
@@ -33,10 +33,10 @@
 #include "shards/store.h"
 
 namespace hamster::cluster {
-class Witness;
+class RollbackDetector;
 }
 namespace hamster::feed {
-class Readers;
+class FeedConsumers;
 }
 namespace hamster::s3 {
 class Trace;
@@ -47,9 +47,9 @@ class Jobs;
 
 namespace hamster::admin {
 
-class AlarmWatch;
+class AlarmMonitor;
 class HistoryControl;
-class Recorder;
+class MetricsRecorder;
 class StatusGauges;
 
 struct Backend {
@@ -65,23 +65,23 @@ struct Backend {
     const s3::NodeLimits* limits = nullptr;
     s3::Trace* trace = nullptr;
     StatusGauges* status_gauges = nullptr;
-    Recorder* recorder = nullptr;
+    MetricsRecorder* recorder = nullptr;
     meta::Replica* metadata = nullptr;
     cluster::Cluster* cluster = nullptr;
-    const cluster::Witness* witness = nullptr;
+    const cluster::RollbackDetector* witness = nullptr;
     const std::string* less_redundancy = nullptr;  // cluster::RedundancyWatch::loss()
     DiskControl* disks = nullptr;
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
-    feed::Readers* feed = nullptr;
+    feed::FeedConsumers* feed = nullptr;
     transfer::Jobs* transfers = nullptr;
     keys::KeyRing* key_ring = nullptr;
     Identities* identities = nullptr;
-    const RootPairs* root = nullptr;
+    const RootKeyPairs* root = nullptr;
     HealthChecks* checks = nullptr;
-    AlarmWatch* alarms = nullptr;
+    AlarmMonitor* alarms = nullptr;
     KeyAlarms* key_alarms = nullptr;
-    KeyWatch* key_watch = nullptr;
+    MasterKeyUnlocker* key_unlocker = nullptr;
     MetadataBackup* backup = nullptr;
     HistoryControl* histories = nullptr;
 

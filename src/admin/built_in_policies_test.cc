@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
+#include "access/empty_request_context.h"
 #include "access/evaluate.h"
-#include "access/no_facts.h"
 #include "admin/operation.h"
 #include "iam/operations.h"
 #include "s3/auth/principals.h"
@@ -90,16 +90,16 @@ void expect_as_promised(std::string_view operation, std::string_view action, uns
     for (const proto::Entity& policy : s3::built_in_policies()) {
         const auto parsed =
             access::parse_policy(s3::document_of(policy), access::PolicyKind::kIdentity).value();
-        const access::Attached attached{&parsed, policy.name()};
-        const access::NoFacts facts;
-        access::Question question;
+        const access::AttachedPolicy attached{&parsed, policy.name()};
+        const access::EmptyRequestContext facts;
+        access::EvaluationRequest question;
         question.who.kind = access::Caller::Kind::kUser;
         question.who.account = s3::kAccount;
         question.action = action;
         question.resource = action.starts_with("s3:") ? "arn:aws:s3:::bucket/key" : "*";
         question.facts = &facts;
         question.identity_policies = {&attached, 1};
-        EXPECT_EQ(access::judge(question).allowed, (kPromised.at(policy.name()) & deeds) != 0)
+        EXPECT_EQ(access::evaluate(question).allowed, (kPromised.at(policy.name()) & deeds) != 0)
             << policy.name() << ": " << operation << " needs " << action;
     }
 }

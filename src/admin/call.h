@@ -8,7 +8,7 @@
 #include <cstddef>
 
 #include "admin/node_facts.h"
-#include "meta/replica/on_behalf.h"
+#include "meta/replica/attributing_group.h"
 #include "meta/replica/replica.h"
 #include "runtime/world.h"
 
@@ -16,7 +16,7 @@ namespace hamster::cluster {
 class Cluster;
 }
 namespace hamster::feed {
-class Readers;
+class FeedConsumers;
 }
 namespace hamster::jobs {
 class Runner;
@@ -38,11 +38,11 @@ namespace hamster::admin {
 
 struct Backend;
 class DiskControl;
-class Entrance;
+class RequestEndpoint;
 class Identities;
 class MetadataBackup;
-class Recorder;
-class RootPairs;
+class MetricsRecorder;
+class RootKeyPairs;
 
 struct Call {
     explicit Call(Backend* node);
@@ -51,8 +51,8 @@ struct Call {
     runtime::World* control;
     meta::Replica* metadata;
     // Proposes commands in the caller's name. Set only for an operation with `kChanges`.
-    meta::OnBehalf* asked = nullptr;
-    Entrance* entrance = nullptr;  // the endpoint on which the request arrived
+    meta::AttributingGroup* asked = nullptr;
+    RequestEndpoint* request_endpoint = nullptr;  // the endpoint on which the request arrived
 
     // Returns the caller's audit information, for a command that is proposed later or elsewhere.
     [[nodiscard]] proto::Caller caller() const {
@@ -84,7 +84,7 @@ struct BackupCall : ClusterCall {
 
 struct MetricsCall : ClusterCall {
     explicit MetricsCall(Backend* node);
-    Recorder* recorder;
+    MetricsRecorder* recorder;
 };
 
 struct JobsCall : ClusterCall {
@@ -100,7 +100,7 @@ struct TraceCall : ClusterCall {
 struct UsersCall : Call {
     explicit UsersCall(Backend* node);
     Identities* identities;
-    const RootPairs* root;
+    const RootKeyPairs* root;
 };
 
 struct RepairCall : Call {
@@ -116,7 +116,7 @@ struct DiskCall : ClusterCall {
 
 struct FeedCall : Call {
     explicit FeedCall(Backend* node);
-    feed::Readers* feed;
+    feed::FeedConsumers* feed;
 };
 
 struct EventsCall : Call {
@@ -132,8 +132,8 @@ struct TransferCall : ClusterCall {
 
 // Gives access to every component. Only for operations that span the whole node, such as the status
 // and the bug report.
-struct WholeCall : ClusterCall {
-    explicit WholeCall(Backend* node) : ClusterCall(node), whole(node) {}
+struct WholeNodeCall : ClusterCall {
+    explicit WholeNodeCall(Backend* node) : ClusterCall(node), whole(node) {}
     Backend* whole;
 };
 

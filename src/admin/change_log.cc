@@ -104,20 +104,20 @@ void add_caller(base::LogRecord* record, const runtime::LocalProcess& caller) {
     }
 }
 
-Change::Change(const Operation& operation, std::string_view body,
-               std::optional<runtime::LocalProcess> caller)
+AuditedChange::AuditedChange(const Operation& operation, std::string_view body,
+                             std::optional<runtime::LocalProcess> caller)
     : operation_(&operation),
       request_(json_or_null(operation.has(kPiece) ? body.substr(0, body.find('\n')) : body)),
       caller_(std::move(caller)) {}
 
-Change::Change(const Operation& operation, std::string_view body, const s3::Changer* changer,
-               s3::Context* context)
-    : Change(operation, body, std::nullopt) {
+AuditedChange::AuditedChange(const Operation& operation, std::string_view body,
+                             const s3::RequestSender* changer, s3::Context* context)
+    : AuditedChange(operation, body, std::nullopt) {
     changer_ = changer;
     context_ = context;
 }
 
-std::optional<base::LogRecord> Change::begin(std::string_view error_code) const {
+std::optional<base::LogRecord> AuditedChange::begin(std::string_view error_code) const {
     if (changer_ != nullptr)
         return s3::change_record(operation_->name, error_code, *changer_, context_);
     base::LogRecord line =
@@ -127,7 +127,7 @@ std::optional<base::LogRecord> Change::begin(std::string_view error_code) const 
     return line;
 }
 
-proto::Caller Change::caller(std::string_view answer) const {
+proto::Caller AuditedChange::caller(std::string_view answer) const {
     boost::json::object details;
     if (caller_) {
         details["uid"] = caller_->user.uid;
@@ -157,13 +157,13 @@ proto::Caller Change::caller(std::string_view answer) const {
     return local;
 }
 
-bool Change::is_no_change_by_itself() const {
+bool AuditedChange::is_no_change_by_itself() const {
     return operation_->has(kPiece) ||
-           (operation_->has(kCanLook) && has_value(request_, "do", "look"));
+           (operation_->has(kPollable) && has_value(request_, "do", "look"));
 }
 
-std::optional<base::LogRecord> Change::record(const Result<std::string>& answer) const {
-    if (operation_->has(kCanLook) && has_value(request_, "do", "look")) return std::nullopt;
+std::optional<base::LogRecord> AuditedChange::record(const Result<std::string>& answer) const {
+    if (operation_->has(kPollable) && has_value(request_, "do", "look")) return std::nullopt;
     const boost::json::value answered = answer ? json_or_null(*answer) : boost::json::value();
     if (operation_->has(kPiece) && has_value(answered, "done", false)) return std::nullopt;
     auto begun = begin(answer ? "" : code_of(answer.error()));

@@ -24,15 +24,15 @@ void add_caller(base::LogRecord* record, const runtime::LocalProcess& caller);
 
 // The audit information of one request. Create it before the operation runs, while the calling
 // process still exists.
-class Change {
+class AuditedChange {
   public:
     // For the control socket. `body` is the request body. Without `caller`, the line names nobody.
-    Change(const Operation& operation, std::string_view body,
-           std::optional<runtime::LocalProcess> caller);
+    AuditedChange(const Operation& operation, std::string_view body,
+                  std::optional<runtime::LocalProcess> caller);
     // For the admin API. `context` limits how many refusals are logged. Both pointers must outlive
     // this object.
-    Change(const Operation& operation, std::string_view body, const s3::Changer* changer,
-           s3::Context* context);
+    AuditedChange(const Operation& operation, std::string_view body,
+                  const s3::RequestSender* changer, s3::Context* context);
 
     // Returns the caller information for the operation's commands. `answer` is the JSON response,
     // or empty if there is none yet.
@@ -51,7 +51,7 @@ class Change {
     const Operation* operation_;
     boost::json::value request_;
     std::optional<runtime::LocalProcess> caller_;
-    const s3::Changer* changer_ = nullptr;
+    const s3::RequestSender* changer_ = nullptr;
     s3::Context* context_ = nullptr;
 };
 

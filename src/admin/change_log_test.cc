@@ -11,7 +11,7 @@ namespace {
 std::string line_of(std::string_view path, std::string_view body,
                     const Result<std::string>& answer) {
     const runtime::LocalProcess caller{42, {0, "root"}, {{1000, "ada"}}};
-    const auto record = Change(*operation_at(path), body, caller).record(answer);
+    const auto record = AuditedChange(*operation_at(path), body, caller).record(answer);
     if (!record) return {};
     const std::string line = record->line(base::LogFormat::kHuman, 0);
     return line.substr(line.find("change  ") + 8);

@@ -17,7 +17,7 @@ s3::Credential ended_key() {
     return {.secret = {}, .identity = s3::Identity::anonymous(), .has_ended = true};
 }
 
-bool is_first_use(const meta::View& view, const KeyUses::Use& use) {
+bool is_first_use(const meta::View& view, const KeyUseTracker::Use& use) {
     const auto level = view.level();
     if (!level || level->level() < meta::kTracksKeysFrom) return false;
     const auto key = view.credential(use.access_key_id()).value_or(std::nullopt);
@@ -26,7 +26,7 @@ bool is_first_use(const meta::View& view, const KeyUses::Use& use) {
 }  // namespace
 
 Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access_key_id) {
-    follow_root();
+    reload_root_keys();
     if (const s3::Credential* root = of_root(access_key_id)) co_return *root;
     // Read before the view: a change after this moment makes what is found here outdated.
     const std::uint64_t generation = identities_->generation();
@@ -38,7 +38,7 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
     if (known != known_.end()) co_return as_of_now(known->second);
 
     CO_TRY_ASSIGN(const meta::View view, co_await metadata_->view());
-    follow_root();
+    reload_root_keys();
     CO_TRY_ASSIGN(auto found, read(view, access_key_id));
     if (!found) {
         // The row of a temporary key is deleted some time after it expires, but its id still
@@ -57,7 +57,7 @@ Task<Result<std::optional<s3::Credential>>> Credentials::find(std::string access
 
 std::optional<Task<void>> Credentials::note_use(const s3::Identity& who, std::string_view service) {
     if (who.rights == nullptr || who.rights->person.is_zero()) return std::nullopt;
-    KeyUses& uses = identities_->uses();
+    KeyUseTracker& uses = identities_->uses();
     if (round_ != uses.round() || noted_.size() >= kMaxKnown) {
         round_ = uses.round();
         noted_.clear();
@@ -66,7 +66,7 @@ std::optional<Task<void>> Credentials::note_use(const s3::Identity& who, std::st
     const std::uint64_t created_ms = who.rights->lasting_created_ms;
     const auto noted = noted_.find(id);
     if (noted != noted_.end() && noted->second == created_ms) return std::nullopt;
-    KeyUses::Use use;
+    KeyUseTracker::Use use;
     use.set_access_key_id(id);
     use.set_created_ms(created_ms);
     use.set_at_ms(metadata_->clocks_now());
@@ -81,15 +81,15 @@ std::optional<Task<void>> Credentials::note_use(const s3::Identity& who, std::st
 }
 
 // People delete keys that were "never" used, so a crash must not forget the first use. If it cannot
-// be written, as on a full disk, the request goes on and KeyUses tries again.
-Task<void> Credentials::write_first_use(KeyUses::Use use) {
+// be written, as on a full disk, the request goes on and KeyUseTracker tries again.
+Task<void> Credentials::write_first_use(KeyUseTracker::Use use) {
     proto::Command command;
     *command.mutable_note_key_uses()->add_uses() = use;
     [[maybe_unused]] const auto answer = co_await metadata_->propose(std::move(command));
     noted_[use.access_key_id()] = use.created_ms();
 }
 
-void Credentials::follow_root() {
+void Credentials::reload_root_keys() {
     auto pairs = root_->all();
     if (pairs == root_pairs_) return;
     root_pairs_ = std::move(pairs);
@@ -97,7 +97,7 @@ void Credentials::follow_root() {
     roots_.clear();
     for (const RootCredential& pair : *root_pairs_) {
         s3::Identity root{base::UserId{}, "root", pair.access_key_id};
-        root.root_print = iam::root_print(pair.secret_access_key);
+        root.root_fingerprint = iam::root_fingerprint(pair.secret_access_key);
         roots_.push_back({pair.secret_access_key, std::move(root)});
     }
 }
@@ -127,11 +127,11 @@ Result<std::optional<s3::Credential>> Credentials::read(const meta::View& view,
     if (identity->rights->person.is_zero() && !session.parent_key().empty()) {
         const s3::Credential* const root = of_root(session.parent_key());
         if (root == nullptr) return std::nullopt;
-        identity->root_print = root->identity.root_print;
+        identity->root_fingerprint = root->identity.root_fingerprint;
         // A key from before level 7 has no mark.
         const bool is_of_another =
             !session.root_mark().empty() &&
-            session.root_mark() != iam::root_mark(secret, identity->root_print);
+            session.root_mark() != iam::root_mark(secret, identity->root_fingerprint);
         if (is_of_another) return std::nullopt;
     }
     std::string token = key->has_session() ? iam::session_token(secret) : "";

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "admin/identities.h"
-#include "admin/root_pairs.h"
+#include "admin/root_key_pairs.h"
 #include "meta/group.h"
 #include "s3/auth/authenticator.h"
 
@@ -24,7 +24,7 @@ namespace hamster::admin {
 class Credentials final : public s3::CredentialSource {
   public:
     // The arguments must outlive this object.
-    Credentials(const RootPairs* root, meta::Group* metadata, const Identities* identities)
+    Credentials(const RootKeyPairs* root, meta::Group* metadata, const Identities* identities)
         : root_(root), metadata_(metadata), identities_(identities) {}
     runtime::Task<Result<std::optional<s3::Credential>>> find(std::string access_key_id) override;
     // Records that a key was used. A temporary key counts for the long-term key that it was issued
@@ -33,19 +33,19 @@ class Credentials final : public s3::CredentialSource {
                                                 std::string_view service) override;
 
   private:
-    runtime::Task<void> write_first_use(KeyUses::Use use);
+    runtime::Task<void> write_first_use(KeyUseTracker::Use use);
     [[nodiscard]] Result<std::optional<s3::Credential>> read(const meta::View& view,
                                                              const std::string& access_key_id);
     // Reloads root's key pairs, which change without a Raft command. Temporary keys that were
     // issued with a replaced pair stop working then.
-    void follow_root();
+    void reload_root_keys();
     // Returns null if the key is not one of root's.
     [[nodiscard]] const s3::Credential* of_root(std::string_view access_key_id) const;
     // Checks the key's expiry against the current time.
     [[nodiscard]] std::optional<s3::Credential> as_of_now(const s3::Credential& found) const;
 
     s3::PolicyCache policies_;
-    const RootPairs* root_;
+    const RootKeyPairs* root_;
     meta::Group* metadata_;
     const Identities* identities_;
     // the pairs for which `roots_` and `known_` are valid
@@ -53,7 +53,7 @@ class Credentials final : public s3::CredentialSource {
     std::vector<s3::Credential> roots_;
     std::uint64_t generation_ = 0;  // of everything in known_
     std::map<std::string, s3::Credential, std::less<>> known_;
-    std::uint64_t round_ = 0;  // the KeyUses::round() for which `noted_` is valid
+    std::uint64_t round_ = 0;  // the KeyUseTracker::round() for which `noted_` is valid
     // keys already reported, with their creation times
     std::map<std::string, std::uint64_t> noted_;
 };

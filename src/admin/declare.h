@@ -14,10 +14,10 @@
 #include <utility>
 
 #include "admin/dispatch.h"
+#include "admin/echoed_response.h"
 #include "admin/http_server.h"
 #include "admin/operation.h"
 #include "admin/request_reader.h"
-#include "admin/sent_back.h"
 
 namespace hamster::admin {
 
@@ -44,11 +44,11 @@ runtime::Task<std::string> answer_as_text(const Operation* operation, const Call
 
 template <class Parts, class Request, class Answer>
 runtime::Task<Result<std::string>> perform(const Operation* operation, Backend* node,
-                                           Entrance* entrance, meta::OnBehalf* asked,
-                                           std::string body) {
-    const Type* const listed = answer_sent_back(*operation, body);
+                                           RequestEndpoint* request_endpoint,
+                                           meta::AttributingGroup* asked, std::string body) {
+    const Type* const listed = echoed_response_type(*operation, body);
     CO_TRY_ASSIGN(Request request, request_in<Request>(std::move(body), listed));
-    const Caller caller = entrance->caller();
+    const Caller caller = request_endpoint->caller();
     if (caller != nullptr) {
         CO_TRY(check_needs_no_socket(request.fields(), operation->request->fields()));
     }
@@ -56,7 +56,7 @@ runtime::Task<Result<std::string>> perform(const Operation* operation, Backend* 
     const auto handler = reinterpret_cast<Handler<Parts, Request, Answer>>(operation->handler);
     Parts parts(node);
     parts.asked = asked;
-    parts.entrance = entrance;
+    parts.request_endpoint = request_endpoint;
     CO_TRY_ASSIGN(auto answer, co_await handler(&parts, std::move(request)));
     std::string text = co_await answer_as_text(operation, &parts, &answer);
     co_return text;

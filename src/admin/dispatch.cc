@@ -8,7 +8,7 @@
 #include "admin/backend.h"
 #include "admin/request_reader.h"
 #include "base/node_names.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 #include "iam/fault.h"
 
 namespace hamster::admin {
@@ -17,8 +17,8 @@ using runtime::Task;
 
 namespace {
 
-HttpAnswer json_answer(int status, std::string body) {
-    HttpAnswer answer;
+HttpResponse json_response(int status, std::string body) {
+    HttpResponse answer;
     answer.status = status;
     answer.content_type = "application/json";
     answer.body = std::move(body) + "\n";
@@ -69,11 +69,11 @@ Result<void> check_url_parameters(const HttpRequest& request) {
 // Runs an operation whose commands name the caller. If it succeeds without a command, it gets an
 // audit record all the same.
 Task<Result<std::string>> perform_change(Backend* node, const Operation* operation,
-                                         Entrance* entrance, const Change* change,
-                                         std::string body) {
-    meta::OnBehalf asked(node->metadata, change->caller());
+                                         RequestEndpoint* request_endpoint,
+                                         const AuditedChange* change, std::string body) {
+    meta::AttributingGroup asked(node->metadata, change->caller());
     auto performed =
-        co_await operation->perform(operation, node, entrance, &asked, std::move(body));
+        co_await operation->perform(operation, node, request_endpoint, &asked, std::move(body));
     if (!performed) co_return performed;
     node->feed->follow_export();
     if (asked.lacks_record() && !change->is_no_change_by_itself()) {
@@ -86,47 +86,48 @@ Task<Result<std::string>> perform_change(Backend* node, const Operation* operati
 
 }  // namespace
 
-HttpAnswer failure_answer(int status, Failure failure) {
-    return json_answer(status, boost::json::serialize(to_json(std::move(failure))));
+HttpResponse failure_response(int status, Failure failure) {
+    return json_response(status, boost::json::serialize(to_json(std::move(failure))));
 }
 
-HttpAnswer error_answer(const Error& error) {
-    return failure_answer(iam::is_access_denied(error) ? 403 : status_of(error.code),
-                          {std::string(code_of(error)), base::with_node_names(error.context)});
+HttpResponse error_response(const Error& error) {
+    return failure_response(iam::is_access_denied(error) ? 403 : status_of(error.code),
+                            {std::string(code_of(error)), base::with_node_names(error.context)});
 }
 
-Task<HttpAnswer> dispatch(Backend* node, Entrance* entrance, HttpRequest request) {
+Task<HttpResponse> dispatch(Backend* node, RequestEndpoint* request_endpoint, HttpRequest request) {
     const Operation* const operation = operation_at(request.path);
     if (operation == nullptr) {
-        co_return error_answer({Code::kNotFound, "this node does not know " + request.path});
+        co_return error_response({Code::kNotFound, "this node does not know " + request.path});
     }
     if (request.method != operation->method) {
-        HttpAnswer answer = failure_answer(405, {"method", "wrong method"});
+        HttpResponse answer = failure_response(405, {"method", "wrong method"});
         answer.headers.emplace_back("Allow", operation->method);
         co_return answer;
     }
     // The admin address accepts requests before the node's components exist.
-    const bool must_wait = operation->has(kAfterStart) || entrance->caller() != nullptr;
+    const bool must_wait = operation->has(kAfterStart) || request_endpoint->caller() != nullptr;
     if (must_wait && !node->has_started()) {
-        co_return error_answer({Code::kUnavailable, "the node is starting" + node->why_starting()});
+        co_return error_response(
+            {Code::kUnavailable, "the node is starting" + node->why_starting()});
     }
-    std::optional<Change> change;
-    if (operation->has(kChanges)) change = entrance->change(*operation, request.body);
-    auto admitted = co_await entrance->admit(operation);
+    std::optional<AuditedChange> change;
+    if (operation->has(kChanges)) change = request_endpoint->change(*operation, request.body);
+    auto admitted = co_await request_endpoint->admit(operation);
     if (admitted) admitted = check_url_parameters(request);
     Result<std::string> performed;
     if (admitted && change) {
-        performed =
-            co_await perform_change(node, operation, entrance, &*change, std::move(request.body));
+        performed = co_await perform_change(node, operation, request_endpoint, &*change,
+                                            std::move(request.body));
     } else if (admitted) {
-        performed = co_await operation->perform(operation, node, entrance, nullptr,
+        performed = co_await operation->perform(operation, node, request_endpoint, nullptr,
                                                 std::move(request.body));
     } else {
         performed = std::unexpected(admitted.error());
     }
     if (const auto record = change ? change->record(performed) : std::nullopt) record->write();
-    if (!performed) co_return error_answer(performed.error());
-    co_return json_answer(200, std::move(*performed));
+    if (!performed) co_return error_response(performed.error());
+    co_return json_response(200, std::move(*performed));
 }
 
 }  // namespace hamster::admin

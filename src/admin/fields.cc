@@ -31,7 +31,7 @@ Result<void> read_field(const Json& json, const Field& field) {
     } else if (!is_required) {
         return {};
     }
-    if (!field.complaint.empty()) return fail(Code::kInvalid, std::string(field.complaint));
+    if (!field.error_text.empty()) return fail(Code::kInvalid, std::string(field.error_text));
     if (!is_required) return {};
     return fail(Code::kInvalid, fmt::format("send a JSON object with \"{}\"", field.name));
 }

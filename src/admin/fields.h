@@ -60,17 +60,17 @@ const Type* type_of();
 struct Field {
     template <class T>
     Field(std::string_view its_name, T* member, unsigned its_rules = kPlain,
-          std::string_view its_complaint = {})
+          std::string_view its_error_text = {})
         : name(its_name),
           type(type_of<T>()),
           value(member),
           rules(its_rules),
-          complaint(its_complaint) {}
+          error_text(its_error_text) {}
     // The fields of the admin API have a description, which the OpenAPI document shows.
     template <class T>
     Field(std::string_view its_name, T* member, const char* its_description,
-          unsigned its_rules = kPlain, std::string_view its_complaint = {})
-        : Field(its_name, member, its_rules, its_complaint) {
+          unsigned its_rules = kPlain, std::string_view its_error_text = {})
+        : Field(its_name, member, its_rules, its_error_text) {
         description = its_description;
     }
 
@@ -96,7 +96,7 @@ struct Field {
     unsigned rules;
     // The error text if the field has the wrong type, or is required and missing. Empty selects a
     // standard text.
-    std::string_view complaint;
+    std::string_view error_text;
     std::span<const std::string_view> choices;  // empty: any value
     std::string_view description;
     std::string_view known_values;  // see values()

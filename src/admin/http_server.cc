@@ -55,11 +55,11 @@ std::string_view reason(int status) {
 }
 
 // In the form of every other error of the admin operations.
-HttpAnswer unread_request(int status, std::string text) {
+HttpResponse unread_request(int status, std::string text) {
     const Code code = status == 408                    ? Code::kTimeout
                       : status == 413 || status == 431 ? Code::kTooLarge
                                                        : Code::kInvalid;
-    return failure_answer(status, {std::string(base::to_string(code)), std::move(text)});
+    return failure_response(status, {std::string(base::to_string(code)), std::move(text)});
 }
 
 // Appends what arrives to `buffer`; false at the end of the stream.
@@ -88,7 +88,7 @@ Task<void> linger(runtime::World* world, runtime::Stream* stream) {
 
 }  // namespace
 
-std::string render_answer(const HttpAnswer& answer, bool is_head, bool ends_by_close) {
+std::string render_response(const HttpResponse& answer, bool is_head, bool ends_by_close) {
     const std::string length =
         ends_by_close ? "" : fmt::format("Content-Length: {}\r\n", answer.body.size());
     std::string text = fmt::format(
@@ -127,15 +127,15 @@ Task<void> HttpServer::accept_loop() {
 
 Task<void> HttpServer::serve_one(std::unique_ptr<runtime::Stream> stream, std::uint64_t number) {
     stream->set_deadline(world_->clock.now() + kConnectionDeadline);
-    Asked asked;
-    const HttpAnswer answer = co_await answer_to(stream.get(), &asked);
+    RequestState asked;
+    const HttpResponse answer = co_await answer_to(stream.get(), &asked);
     if (asked.passed_on) {
         open_.erase(number);  // it takes no place from health checks
         co_await handler_->take_over(stream.get(), std::move(*asked.passed_on));
         stream->close();
         co_return;
     }
-    const std::string text = render_answer(answer, asked.is_head, asked.holds_back);
+    const std::string text = render_response(answer, asked.is_head, asked.holds_back);
     std::vector<base::Bytes> pieces{base::as_bytes(text)};
     auto written = co_await stream->write(std::move(pieces));
     if (written) co_await stream->shutdown();
@@ -144,7 +144,7 @@ Task<void> HttpServer::serve_one(std::unique_ptr<runtime::Stream> stream, std::u
     open_.erase(number);
 }
 
-Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
+Task<HttpResponse> HttpServer::answer_to(runtime::Stream* stream, RequestState* asked) {
     std::string buffer;
     std::optional<s3::ParsedHead> head;
     while (!head) {
@@ -157,9 +157,9 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
         }
         head = std::move(*parsed);
     }
-    if (handler_->passes_on(head->head.raw_path)) {
+    if (handler_->hands_off(head->head.raw_path)) {
         asked->passed_on = std::move(buffer);
-        co_return HttpAnswer{};
+        co_return HttpResponse{};
     }
     asked->is_head = head->head.method == "HEAD";
     asked->holds_back = head->head.expect_continue;
@@ -186,7 +186,7 @@ Task<HttpAnswer> HttpServer::answer_to(runtime::Stream* stream, Asked* asked) {
     HttpRequest request{head->head.method, head->head.raw_path, buffer.substr(head->bytes, length),
                         stream};
     for (const s3::QueryParam& one : head->head.query) request.parameters.push_back(one.name);
-    HttpAnswer answer = co_await handler_->handle(std::move(request));
+    HttpResponse answer = co_await handler_->handle(std::move(request));
     stream->set_deadline(world_->clock.now() + kConnectionDeadline);
     co_return answer;
 }

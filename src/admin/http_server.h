@@ -37,7 +37,7 @@ struct HttpRequest {
     std::vector<std::string> parameters{};  // the names in the query
 };
 
-struct HttpAnswer {
+struct HttpResponse {
     int status = 200;
     std::string content_type = "text/plain; charset=utf-8";
     std::string body;
@@ -49,12 +49,12 @@ struct HttpAnswer {
 class HttpHandler {
   public:
     virtual ~HttpHandler() = default;
-    virtual runtime::Task<HttpAnswer> handle(HttpRequest request) = 0;
+    virtual runtime::Task<HttpResponse> handle(HttpRequest request) = 0;
     [[nodiscard]] virtual std::size_t max_body_bytes(std::string_view /*path*/) const {
         return kMaxBodyBytes;
     }
     // Returns true if a connection that requests this path is to be handed to take_over().
-    [[nodiscard]] virtual bool passes_on(std::string_view /*path*/) const { return false; }
+    [[nodiscard]] virtual bool hands_off(std::string_view /*path*/) const { return false; }
     // Serves the connection until it ends. `received` holds the bytes already read from it.
     virtual runtime::Task<void> take_over(runtime::Stream* /*stream*/, std::string /*received*/) {
         co_return;
@@ -73,7 +73,7 @@ class HttpServer {
     runtime::Task<void> accept_loop();
     runtime::Task<void> serve_one(std::unique_ptr<runtime::Stream> stream, std::uint64_t number);
     // What is known about the request when its response is sent.
-    struct Asked {
+    struct RequestState {
         bool is_head = false;
         bool is_read = false;    // the request was read to its end
         bool holds_back = true;  // its client may still wait for 100 Continue
@@ -81,7 +81,7 @@ class HttpServer {
         // sent.
         std::optional<std::string> passed_on;
     };
-    runtime::Task<HttpAnswer> answer_to(runtime::Stream* stream, Asked* asked);
+    runtime::Task<HttpResponse> answer_to(runtime::Stream* stream, RequestState* asked);
 
     runtime::World* world_;
     HttpHandler* handler_;
@@ -94,6 +94,6 @@ class HttpServer {
 
 // Serializes a response. With `ends_by_close` it has no Content-Length, so that a proxy also closes
 // the connection to its client, and does not wait there for a body that was refused.
-std::string render_answer(const HttpAnswer& answer, bool is_head, bool ends_by_close = false);
+std::string render_response(const HttpResponse& answer, bool is_head, bool ends_by_close = false);
 
 }  // namespace hamster::admin

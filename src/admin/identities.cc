@@ -7,11 +7,11 @@
 
 #include "access/minio_forms.h"
 #include "base/dates.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "iam/change.h"
-#include "iam/giving.h"
 #include "iam/key_names.h"
 #include "iam/key_origins.h"
+#include "iam/privilege_escalation.h"
 #include "iam/rules.h"
 #include "meta/replica/sealed_proposal.h"
 
@@ -79,21 +79,23 @@ iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view na
     return std::move(*user);
 }
 
-Task<Result<void>> Identities::propose(proto::Command command, Giver giver) {
-    auto proposed = co_await group_of(giver)->propose(std::move(command));
+Task<Result<void>> Identities::propose(proto::Command command, Requester requester) {
+    auto proposed = co_await group_of(requester)->propose(std::move(command));
     generation_.fetch_add(1);  // also after an unknown outcome: it may have happened
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     co_return to_result(answer);
 }
 
-Task<Result<void>> Identities::propose_sealed(std::function<proto::Command()> make, Giver giver) {
-    auto proposed = co_await meta::propose_sealed(group_of(giver), std::move(make));
+Task<Result<void>> Identities::propose_sealed(std::function<proto::Command()> make,
+                                              Requester requester) {
+    auto proposed = co_await meta::propose_sealed(group_of(requester), std::move(make));
     generation_.fetch_add(1);
     CO_TRY_ASSIGN(const proto::Answer answer, proposed);
     co_return to_result(answer);
 }
 
-Task<Result<void>> Identities::propose_checked(std::function<proto::Command()> make, Giver giver) {
+Task<Result<void>> Identities::propose_checked(std::function<proto::Command()> make,
+                                               Requester requester) {
     iam::Plan plan = [&make](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
         const proto::Command made = make();
         proto::ChangeAccess& change = *command->mutable_change_access();
@@ -109,13 +111,13 @@ Task<Result<void>> Identities::propose_checked(std::function<proto::Command()> m
         *change.mutable_put_user() = made.put_user();
         return {};
     };
-    const auto changed =
-        co_await iam::change(group_of(giver), giver.pool, std::move(plan), giver.caller);
+    const auto changed = co_await iam::change(group_of(requester), requester.pool, std::move(plan),
+                                              requester.caller);
     if (!changed) co_return std::unexpected(changed.error().as_error());
     co_return Result<void>{};
 }
 
-Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver,
+Task<Result<KeyPair>> Identities::create_user(std::string name, Requester requester,
                                               std::optional<KeyPair> chosen) {
     CO_TRY(check_user_name(name));
     // The user is made before its key, and must not be left without one.
@@ -126,19 +128,19 @@ Task<Result<KeyPair>> Identities::create_user(std::string name, Giver giver,
     user.set_name(name);
     proto::Command command;
     *command.mutable_put_user()->mutable_user() = user;
-    auto putting = iam::is_root_or_socket(giver.caller)
-                       ? propose(command, giver)
-                       : propose_checked([command] { return command; }, giver);
+    auto putting = iam::is_root_or_socket(requester.caller)
+                       ? propose(command, requester)
+                       : propose_checked([command] { return command; }, requester);
     CO_TRY(co_await std::move(putting));
-    auto pair = co_await create_key_for(std::move(user), KeyLimits(), giver, std::move(chosen));
+    auto pair = co_await create_key_for(std::move(user), KeyLimits(), requester, std::move(chosen));
     if (!pair && pair.error().code == Code::kPrecondition) {  // another request took the id
         co_return fail(std::move(pair).error(), "the user was made, but has no key");
     }
     co_return pair;
 }
 
-Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits, Giver giver,
-                                             std::optional<KeyPair> chosen) {
+Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
+                                             Requester requester, std::optional<KeyPair> chosen) {
     if (limits.expires_ms != 0 && limits.expires_ms <= metadata_->clocks_now()) {
         co_return fail(Code::kInvalid, "the end of the key must be in the future");
     }
@@ -154,17 +156,18 @@ Task<Result<KeyPair>> Identities::create_key(std::string name, KeyLimits limits,
     auto user = user_named(viewed, name);
     if (!user) co_return std::unexpected(user.error().as_error());
     auto pair =
-        co_await create_key_for(std::move(*user), std::move(limits), giver, std::move(chosen));
+        co_await create_key_for(std::move(*user), std::move(limits), requester, std::move(chosen));
     co_return pair;
 }
 
-Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits limits, Giver giver,
+Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits limits,
+                                                 Requester requester,
                                                  std::optional<KeyPair> chosen) {
-    KeyPair pair = chosen ? *chosen : maker_.lasting_pair();
+    KeyPair pair = chosen ? *chosen : maker_.long_term_pair();
     CO_TRY_ASSIGN(auto viewed, co_await metadata_->view());
     proto::Credential origin;
-    CO_TRY(
-        iam::note_new_secret(viewed, maker_, giver.caller, pair, metadata_->clocks_now(), &origin));
+    CO_TRY(iam::note_new_secret(viewed, maker_, requester.caller, pair, metadata_->clocks_now(),
+                                &origin));
     std::function<proto::Command()> make = [&] {
         proto::Command command;
         proto::Credential& key = *command.mutable_put_credential()->mutable_credential();
@@ -176,16 +179,17 @@ Task<Result<KeyPair>> Identities::create_key_for(proto::User user, KeyLimits lim
         return command;
     };
     // Without the check, a chosen id would replace an existing key of the same user.
-    const bool needs_no_check = !chosen && iam::is_root_or_socket(giver.caller);
-    auto putting = needs_no_check ? propose_sealed(make, giver) : propose_checked(make, giver);
+    const bool needs_no_check = !chosen && iam::is_root_or_socket(requester.caller);
+    auto putting =
+        needs_no_check ? propose_sealed(make, requester) : propose_checked(make, requester);
     CO_TRY(co_await std::move(putting));
     co_return pair;
 }
 
-Task<Result<void>> Identities::revoke_key(std::string access_key_id, Giver giver) {
+Task<Result<void>> Identities::revoke_key(std::string access_key_id, Requester requester) {
     proto::Command command;
     command.mutable_delete_credential()->set_access_key_id(access_key_id);
-    auto deleted = co_await propose(std::move(command), giver);
+    auto deleted = co_await propose(std::move(command), requester);
     co_return deleted;
 }
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/key_uses.h"
+#include "admin/key_use_tracker.h"
 #include "base/ids.h"
 #include "base/result.h"
 #include "crypto/key.h"
@@ -43,7 +43,7 @@ Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
 
 // Who requests a user or a key, for the check against privilege escalation in iam::change(). The
 // default value means the node itself. All pointers must outlive the task.
-struct Giver {
+struct Requester {
     const s3::Identity* caller = nullptr;
     runtime::BlockingPool* pool = nullptr;
     meta::Group* through = nullptr;  // where commands are proposed; see Call::changes()
@@ -63,11 +63,12 @@ class Identities {
         : metadata_(metadata), maker_{keys, secrets}, uses_(metadata) {}
 
     // Without `chosen`, the key pair is random. Check a chosen pair first, with ops/chosen_pairs.h.
-    runtime::Task<Result<KeyPair>> create_user(std::string name, Giver giver = {},
+    runtime::Task<Result<KeyPair>> create_user(std::string name, Requester requester = {},
                                                std::optional<KeyPair> chosen = {});
     runtime::Task<Result<KeyPair>> create_key(std::string name, KeyLimits limits = {},
-                                              Giver giver = {}, std::optional<KeyPair> chosen = {});
-    runtime::Task<Result<void>> revoke_key(std::string access_key_id, Giver giver = {});
+                                              Requester requester = {},
+                                              std::optional<KeyPair> chosen = {});
+    runtime::Task<Result<void>> revoke_key(std::string access_key_id, Requester requester = {});
 
     // Decrypts the secret of a credential. Any thread.
     [[nodiscard]] Result<std::string> secret_of(const proto::Credential& credential) const;
@@ -75,26 +76,29 @@ class Identities {
     // looked up again. Any thread.
     [[nodiscard]] const std::atomic<std::uint64_t>& generation() const { return generation_; }
     [[nodiscard]] const iam::KeyMaker& key_maker() const { return maker_; }
-    [[nodiscard]] KeyUses& uses() const { return uses_; }
+    [[nodiscard]] KeyUseTracker& uses() const { return uses_; }
     // Call this when users or keys were changed through any node.
     void note_change() { generation_.fetch_add(1); }
 
   private:
-    [[nodiscard]] meta::Group* group_of(const Giver& giver) const {
-        return meta::either(giver.through, metadata_);
+    [[nodiscard]] meta::Group* group_of(const Requester& requester) const {
+        return meta::either(requester.through, metadata_);
     }
-    runtime::Task<Result<void>> propose(proto::Command command, Giver giver);
+    runtime::Task<Result<void>> propose(proto::Command command, Requester requester);
     // For a command that holds a sealed secret; see meta/replica/sealed_proposal.h.
-    runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make, Giver giver);
-    runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits, Giver giver,
+    runtime::Task<Result<void>> propose_sealed(std::function<proto::Command()> make,
+                                               Requester requester);
+    runtime::Task<Result<KeyPair>> create_key_for(proto::User user, KeyLimits limits,
+                                                  Requester requester,
                                                   std::optional<KeyPair> chosen);
     // Proposes a PutUser or PutCredential that takes effect only if the caller has every admin
     // action that it would grant, and if the name or the id is still free.
-    runtime::Task<Result<void>> propose_checked(std::function<proto::Command()> make, Giver giver);
+    runtime::Task<Result<void>> propose_checked(std::function<proto::Command()> make,
+                                                Requester requester);
 
     meta::Group* metadata_;
     iam::KeyMaker maker_;
-    mutable KeyUses uses_;
+    mutable KeyUseTracker uses_;
     std::atomic<std::uint64_t> generation_{1};
 };
 

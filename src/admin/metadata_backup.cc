@@ -30,7 +30,7 @@ Task<Result<meta::CheckpointInfo>> MetadataBackup::write_to(std::string path) {
     co_return written;
 }
 
-Task<void> MetadataBackup::forget_file() {
+Task<void> MetadataBackup::remove_backup_file() {
     const auto written = look();
     if (!written || !written->file.starts_with('/')) co_return;
     (void)co_await control_->disk.remove(dir_ + "/backup");  // or the next one replaces it

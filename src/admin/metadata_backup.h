@@ -32,7 +32,7 @@ class MetadataBackup {
     [[nodiscard]] Result<BackupReport> look() const;
     // Call this once the client has its copy. Removes the file from all disks that mirror the
     // metadata.
-    runtime::Task<void> forget_file();
+    runtime::Task<void> remove_backup_file();
     // Call this after Replica::stop(), which ends a backup in progress.
     runtime::Task<void> stop() { co_await gate_.close(); }
 

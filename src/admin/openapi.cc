@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "admin/operation.h"
 
 namespace hamster::admin {

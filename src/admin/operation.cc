@@ -13,7 +13,6 @@
 #include "admin/ops/buckets.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/compression.h"
-#include "admin/ops/copies.h"
 #include "admin/ops/declare/apply.h"
 #include "admin/ops/declare/export.h"
 #include "admin/ops/disks/disks.h"
@@ -23,23 +22,24 @@
 #include "admin/ops/feed/events.h"
 #include "admin/ops/feed/restore.h"
 #include "admin/ops/feed/webhooks.h"
-#include "admin/ops/history.h"
 #include "admin/ops/layout.h"
 #include "admin/ops/live/jobs.h"
 #include "admin/ops/live/trace.h"
-#include "admin/ops/locks.h"
 #include "admin/ops/losses.h"
 #include "admin/ops/master_keys.h"
 #include "admin/ops/members.h"
 #include "admin/ops/metrics.h"
+#include "admin/ops/object_lock.h"
 #include "admin/ops/publish.h"
 #include "admin/ops/report.h"
 #include "admin/ops/rotation.h"
+#include "admin/ops/second_history.h"
 #include "admin/ops/settings.h"
 #include "admin/ops/site/consent.h"
 #include "admin/ops/site/site_versions.h"
 #include "admin/ops/site/sites.h"
 #include "admin/ops/status.h"
+#include "admin/ops/store_copies.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/imports.h"
 #include "admin/ops/transfer/remotes.h"
@@ -83,14 +83,14 @@ Result<void> check_needs_no_socket(const Fields& given, const Fields& defaults) 
         const Field& field = given[i];
         if ((field.rules & kNeedsSocket) == 0) continue;
         if (field.type->write(field.value) == field.type->write(defaults[i].value)) continue;
-        return std::unexpected(needs_socket(fmt::format("\"{}\"", field.name)));
+        return std::unexpected(socket_only_error(fmt::format("\"{}\"", field.name)));
     }
     return {};
 }
 
 Task<std::string> answer_as_text(const Operation* operation, const Call* node, void* answer) {
     auto write = [=] { return boost::json::serialize(operation->answer->write(answer)); };
-    if (!operation->has(kLongAnswer)) co_return write();
+    if (!operation->has(kLongResponse)) co_return write();
     std::string text =
         co_await runtime::run_blocking(&node->control->pool, write, runtime::WorkKind::kComputes);
     co_return text;
@@ -109,7 +109,7 @@ Operation Operation::logged_in_mode(std::string_view mode, std::string_view word
     return std::move(*this);
 }
 
-Error needs_socket(std::string_view what) {
+Error socket_only_error(std::string_view what) {
     const iam::Fault fault(
         iam::kAccessDenied,
         fmt::format("{} is only for the control socket: run the command on a node, with -data-dir",

@@ -43,9 +43,9 @@ inline constexpr unsigned kSocketOnly = 1U << 1U;
 inline constexpr unsigned kAfterStart = 1U << 2U;  // 503 while the node is starting
 // The response can be long. It is serialized on the thread pool, so as not to delay the control
 // loop, which commits all writes.
-inline constexpr unsigned kLongAnswer = 1U << 3U;
+inline constexpr unsigned kLongResponse = 1U << 3U;
 // With "do": "look", the call only polls the progress of a change, and is not logged.
-inline constexpr unsigned kCanLook = 1U << 4U;
+inline constexpr unsigned kPollable = 1U << 4U;
 // It uploads one of many pieces of a file. It is logged only if it fails or returns "done".
 inline constexpr unsigned kPiece = 1U << 5U;
 // It is about the node that gets the request. Other operations are the same at every member.
@@ -65,13 +65,14 @@ concept HasCaller = requires(Request request) { request.caller; };
 
 // Returns the error for a caller other than the control socket. `what` is the subject of its
 // sentence.
-Error needs_socket(std::string_view what);
+Error socket_only_error(std::string_view what);
 
 struct Operation {
     using AnyHandler = void (*)();
     using Perform = runtime::Task<Result<std::string>> (*)(const Operation* self, Backend* node,
-                                                           Entrance* entrance,
-                                                           meta::OnBehalf* asked, std::string body);
+                                                           RequestEndpoint* request_endpoint,
+                                                           meta::AttributingGroup* asked,
+                                                           std::string body);
 
     std::string_view name;
     std::string_view summary;  // one line for people, in the OpenAPI document

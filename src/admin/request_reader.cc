@@ -7,9 +7,9 @@
 #include <cmath>
 #include <set>
 
+#include "base/ascii_case.h"
+#include "base/display_escape.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "base/shown_text.h"
 
 namespace hamster::admin {
 
@@ -17,7 +17,8 @@ namespace {
 
 std::unexpected<Error> bad_field(std::string_view path, std::string_view what) {
     constexpr std::size_t kMaxShownBytes = 100;
-    const std::string shown = base::shown_text(base::as_valid_utf8(path.substr(0, kMaxShownBytes)));
+    const std::string shown =
+        base::escape_for_display(base::as_valid_utf8(path.substr(0, kMaxShownBytes)));
     return fail(Code::kInvalid, fmt::format("\"{}\" {}", shown, what));
 }
 

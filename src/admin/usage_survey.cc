@@ -66,7 +66,7 @@ Result<void> survey_quotas(const meta::View& view, UsageSurvey* survey) {
 }
 
 base::Collector of_largest(const UsageSurvey* survey, std::uint64_t LargeBucket::* figure) {
-    return [=](base::Collected& out) {
+    return [=](base::SeriesSink& out) {
         for (const LargeBucket& bucket : survey->largest) {
             out.add({bucket.name}, static_cast<double>(bucket.*figure));
         }
@@ -74,7 +74,7 @@ base::Collector of_largest(const UsageSurvey* survey, std::uint64_t LargeBucket:
 }
 
 base::Collector of_fullest(const UsageSurvey* survey, std::uint64_t QuotaUse::* figure) {
-    return [=](base::Collected& out) {
+    return [=](base::SeriesSink& out) {
         for (const QuotaUse& use : survey->fullest) {
             out.add({std::string(use.of), use.name, std::string(use.resource)},
                     static_cast<double>(use.*figure));
@@ -105,7 +105,7 @@ Result<UsageSurvey> survey_only_quotas(const meta::View& view) {
     return survey;
 }
 
-void show_usage(base::Metrics* metrics, const UsageSurvey* survey) {
+void register_usage_gauges(base::Metrics* metrics, const UsageSurvey* survey) {
     metrics->collect_gauges("hamster_bucket_bytes",
                             "Bytes of all versions and parts, of the 20 largest buckets",
                             {"bucket"}, of_largest(survey, &LargeBucket::bytes));
@@ -130,7 +130,7 @@ void show_usage(base::Metrics* metrics, const UsageSurvey* survey) {
                       [survey] { return survey->is_counting ? 1 : 0; });
     metrics->collect_gauges("hamster_compression_saved_bytes",
                             "Bytes that compression saves of all that is stored, without parity",
-                            {}, [survey](base::Collected& out) {
+                            {}, [survey](base::SeriesSink& out) {
                                 const auto saved = survey->saved_bytes;
                                 if (saved) out.add({}, static_cast<double>(*saved));
                             });

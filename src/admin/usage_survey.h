@@ -50,7 +50,7 @@ Result<UsageSurvey> survey_usage(const meta::View& view);
 // Fills in only `fullest` and `nearly_full`, and so reads no bucket that has no quota.
 Result<UsageSurvey> survey_only_quotas(const meta::View& view);
 // Registers gauges that show what `survey` holds at each scrape. It must outlive the last scrape.
-void show_usage(base::Metrics* metrics, const UsageSurvey* survey);
+void register_usage_gauges(base::Metrics* metrics, const UsageSurvey* survey);
 
 std::string_view to_string(meta::QuotaOf of);
 

@@ -7,8 +7,8 @@
 #include <array>
 #include <optional>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::base {
 

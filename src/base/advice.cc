@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/planted.h"
 
 namespace hamster::base {

@@ -19,7 +19,7 @@ Result<std::string> value_in_quotes(std::string_view text) {
         if (is_escape) {
             out += text[++i];
         } else if (text[i] == quote) {
-            const std::string_view rest = without_blanks(text.substr(i + 1));
+            const std::string_view rest = trim_whitespace(text.substr(i + 1));
             if (rest.empty() || rest.front() == '#') return out;
             break;
         } else {
@@ -31,7 +31,7 @@ Result<std::string> value_in_quotes(std::string_view text) {
 
 // `text` is all that follows the `=`.
 Result<std::string> assigned_value(std::string_view text, Dialect dialect) {
-    const std::string_view value = without_blanks(text);
+    const std::string_view value = trim_whitespace(text);
     if (value.contains('\0')) return fail(Code::kInvalid, "the value has a zero byte");
     if (value.starts_with('"') || value.starts_with('\'')) return value_in_quotes(value);
     if (dialect == Dialect::kShell) {
@@ -48,17 +48,18 @@ Result<std::string> assigned_value(std::string_view text, Dialect dialect) {
     if (value.starts_with("\u00A0") || value.ends_with("\u00A0")) {
         return fail(Code::kInvalid, "there is a no-break space beside the value: remove it");
     }
-    return std::string(without_blanks(text.substr(0, std::min(text.find(" #"), text.find("\t#")))));
+    return std::string(
+        trim_whitespace(text.substr(0, std::min(text.find(" #"), text.find("\t#")))));
 }
 
 Assignment assignment_in(std::string_view line, std::size_t number, Dialect dialect) {
     constexpr std::string_view kExport = "export";
     if (line.starts_with(kExport) && line.find_first_of(" \t") == kExport.size()) {
-        line = without_blanks(line.substr(kExport.size()));
+        line = trim_whitespace(line.substr(kExport.size()));
     }
     const std::string_view name = line.substr(0, line.find_first_of(" \t="));
     std::string_view rest = line.substr(name.size());
-    if (dialect == Dialect::kSettings) rest = without_blanks(rest);
+    if (dialect == Dialect::kSettings) rest = trim_whitespace(rest);
     if (name.empty() || !rest.starts_with('=')) {
         return {number, std::string(name), fail(Code::kInvalid, "write NAME=VALUE")};
     }
@@ -67,13 +68,13 @@ Assignment assignment_in(std::string_view line, std::size_t number, Dialect dial
 
 }  // namespace
 
-Result<std::vector<Assignment>> assignments_in(std::string_view saved, Dialect dialect) {
-    TRY_ASSIGN(const std::string plain, plain_text(saved));
+Result<std::vector<Assignment>> parse_assignments(std::string_view saved, Dialect dialect) {
+    TRY_ASSIGN(const std::string plain, normalize_text(saved));
     std::string_view text = plain;
     std::vector<Assignment> all;
     for (std::size_t number = 1; !text.empty(); ++number) {
         const std::size_t end = std::min(text.find('\n'), text.size());
-        const std::string_view line = without_blanks(text.substr(0, end));
+        const std::string_view line = trim_whitespace(text.substr(0, end));
         text.remove_prefix(std::min(end + 1, text.size()));
         if (line.empty() || line.front() == '#' || line.front() == ';') continue;
         all.push_back(assignment_in(line, number, dialect));

@@ -26,7 +26,7 @@ struct Assignment {
     Result<std::string> value;  // if kInvalid, the error says how to write the line
 };
 
-// `saved` is the raw content of the file. The call as a whole fails only if plain_text() does.
-Result<std::vector<Assignment>> assignments_in(std::string_view saved, Dialect dialect);
+// `saved` is the raw content of the file. The call as a whole fails only if normalize_text() does.
+Result<std::vector<Assignment>> parse_assignments(std::string_view saved, Dialect dialect);
 
 }  // namespace hamster::base

@@ -13,13 +13,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (const auto v = hex_decode(text)) HAMSTER_ASSERT(hex_decode(hex_encode(as_bytes(*v))) == v);
     if (const auto v = uri_decode(text)) HAMSTER_ASSERT(uri_decode(uri_encode(*v, true)) == v);
     if (const auto v = parse_u64(text)) HAMSTER_ASSERT(std::to_string(*v) == text);
-    if (const auto v = plain_text(text)) {
+    if (const auto v = normalize_text(text)) {
         HAMSTER_ASSERT(!v->contains('\r') && (!is_utf16(text) || is_valid_utf8(*v)));
     }
     for (const Dialect dialect : {Dialect::kShell, Dialect::kSettings}) {
-        for (const auto& line : assignments_in(text, dialect).value_or(std::vector<Assignment>{})) {
+        for (const auto& line :
+             parse_assignments(text, dialect).value_or(std::vector<Assignment>{})) {
             if (!line.value || line.value->contains('\'')) continue;
-            const auto again = assignments_in("name='" + *line.value + "'", dialect);
+            const auto again = parse_assignments("name='" + *line.value + "'", dialect);
             HAMSTER_ASSERT(!again || (again->size() == 1 && again->front().value == line.value));
         }
     }

@@ -155,47 +155,48 @@ bool log_enabled(LogLevel level) {
     return level != LogLevel::kOff && level >= g_level.load(std::memory_order_relaxed);
 }
 
-void log_formatted(LogLevel level, std::string_view room, fmt::string_view format,
+void log_formatted(LogLevel level, std::string_view module_name, fmt::string_view format,
                    fmt::format_args args) {
     if (!log_enabled(level)) return;
     const std::string text = fmt::vformat(format, args);
-    log_line(level, room, text);
+    log_line(level, module_name, text);
     if (level == LogLevel::kDebug || g_sink.load(std::memory_order_acquire) != nullptr) return;
     const std::string kept =
-        may_name_objects(room) ? format_without_texts(format, args) : with_node_names(text);
-    keep_log_line(format_log_line(LogFormat::kHuman, wall_clock_ms(), level, room, kept));
+        may_name_objects(module_name) ? format_redacted(format, args) : with_node_names(text);
+    keep_log_line(format_log_line(LogFormat::kHuman, wall_clock_ms(), level, module_name, kept));
 }
 
-void log_line(LogLevel level, std::string_view room, std::string_view text) {
+void log_line(LogLevel level, std::string_view module_name, std::string_view text) {
     if (!log_enabled(level)) return;
     const std::string message = with_node_names(text);
     if (const LogSink sink = g_sink.load(std::memory_order_acquire); sink != nullptr) {
-        sink(level, room, message);
+        sink(level, module_name, message);
         return;
     }
     const LogFormat format = g_format.load(std::memory_order_relaxed);
-    write_stderr(format_log_line(format, wall_clock_ms(), level, room, message));
+    write_stderr(format_log_line(format, wall_clock_ms(), level, module_name, message));
 }
 
 std::string format_log_line(LogFormat format, std::uint64_t unix_ms, LogLevel level,
-                            std::string_view room, std::string_view message) {
+                            std::string_view module_name, std::string_view message) {
     if (format == LogFormat::kHuman) {
-        std::string out = fmt::format("{} {:<5} {}  ", iso8601(unix_ms), level_name(level), room);
+        std::string out =
+            fmt::format("{} {:<5} {}  ", iso8601(unix_ms), level_name(level), module_name);
         append_escaped(&out, message, false);
         out.push_back('\n');
         return out;
     }
     std::string out = fmt::format(R"({{"time":"{}","level":"{}","room":)", iso8601(unix_ms),
                                   json_level_name(level));
-    append_json_string(&out, room);
+    append_json_string(&out, module_name);
     out += R"(,"message":)";
     append_json_string(&out, message);
     out += "}\n";
     return out;
 }
 
-LogRecord::LogRecord(std::string_view room, std::string message)
-    : room_(room), message_(std::move(message)) {}
+LogRecord::LogRecord(std::string_view module_name, std::string message)
+    : module_name_(module_name), message_(std::move(message)) {}
 
 LogRecord LogRecord::of_change(std::string_view operation, std::string_view result) {
     std::string word(result);
@@ -243,7 +244,7 @@ LogRecord& LogRecord::object(std::string_view name, std::string_view serialized)
 }
 
 std::string LogRecord::line(LogFormat format, std::uint64_t unix_ms) const {
-    std::string out = format_log_line(format, unix_ms, LogLevel::kInfo, room_, message_);
+    std::string out = format_log_line(format, unix_ms, LogLevel::kInfo, module_name_, message_);
     const bool is_json = format == LogFormat::kJson;
     const std::string_view end = is_json ? "}\n" : "\n";
     out.insert(out.size() - end.size(), is_json ? json_fields_ : human_fields_);
@@ -253,7 +254,7 @@ std::string LogRecord::line(LogFormat format, std::uint64_t unix_ms) const {
 void LogRecord::write() const {
     if (g_level.load(std::memory_order_relaxed) == LogLevel::kOff) return;
     if (const LogSink sink = g_sink.load(std::memory_order_acquire); sink != nullptr) {
-        sink(LogLevel::kInfo, room_, message_ + human_fields_);
+        sink(LogLevel::kInfo, module_name_, message_ + human_fields_);
         return;
     }
     write_stderr(line(g_format.load(std::memory_order_relaxed), wall_clock_ms()));

@@ -18,29 +18,29 @@ enum class LogFormat { kHuman, kJson };
 // Call it once, before threads start. The defaults are kInfo and kHuman.
 void configure_log(LogLevel level, LogFormat format);
 // Redirects every line (the simulator's trace, tests). nullptr restores stderr.
-using LogSink = void (*)(LogLevel level, std::string_view room, std::string_view message);
+using LogSink = void (*)(LogLevel level, std::string_view module_name, std::string_view message);
 void set_log_sink(LogSink sink);
 bool log_enabled(LogLevel level);
-// `room` is the name of the module that logs, such as "s3" or "shards".
-void log_line(LogLevel level, std::string_view room, std::string_view message);
+// `module_name` is the name of the module that logs, such as "s3" or "shards".
+void log_line(LogLevel level, std::string_view module_name, std::string_view message);
 // The line, with its final newline, as it is written. Control characters are escaped in both
 // formats, so a message cannot forge a second line; JSON also replaces invalid UTF-8.
 std::string format_log_line(LogFormat format, std::uint64_t unix_ms, LogLevel level,
-                            std::string_view room, std::string_view message);
+                            std::string_view module_name, std::string_view message);
 
-void log_formatted(LogLevel level, std::string_view room, fmt::string_view format,
+void log_formatted(LogLevel level, std::string_view module_name, fmt::string_view format,
                    fmt::format_args args);
 template <class... Args>
-void log(LogLevel level, std::string_view room, fmt::format_string<Args...> format,
+void log(LogLevel level, std::string_view module_name, fmt::format_string<Args...> format,
          Args&&... args) {
-    log_formatted(level, room, format, fmt::make_format_args(args...));
+    log_formatted(level, module_name, format, fmt::make_format_args(args...));
 }
 
 }  // namespace hamster::base
 
-#define HAMSTER_LOG_(level, room, ...) \
-    ::hamster::base::log(::hamster::base::LogLevel::level, room, __VA_ARGS__)
-#define LOG_DEBUG(room, ...) HAMSTER_LOG_(kDebug, room, __VA_ARGS__)
-#define LOG_INFO(room, ...) HAMSTER_LOG_(kInfo, room, __VA_ARGS__)
-#define LOG_WARN(room, ...) HAMSTER_LOG_(kWarn, room, __VA_ARGS__)
-#define LOG_ERROR(room, ...) HAMSTER_LOG_(kError, room, __VA_ARGS__)
+#define HAMSTER_LOG_(level, module_name, ...) \
+    ::hamster::base::log(::hamster::base::LogLevel::level, module_name, __VA_ARGS__)
+#define LOG_DEBUG(module_name, ...) HAMSTER_LOG_(kDebug, module_name, __VA_ARGS__)
+#define LOG_INFO(module_name, ...) HAMSTER_LOG_(kInfo, module_name, __VA_ARGS__)
+#define LOG_WARN(module_name, ...) HAMSTER_LOG_(kWarn, module_name, __VA_ARGS__)
+#define LOG_ERROR(module_name, ...) HAMSTER_LOG_(kError, module_name, __VA_ARGS__)

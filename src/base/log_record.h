@@ -20,8 +20,8 @@ class LogRecord {
     // kInMessage: the message already contains the value, so only JSON gets the field.
     enum class Shown : std::uint8_t { kAsField, kInMessage };
 
-    // `room` must outlive the record.
-    LogRecord(std::string_view room, std::string message);
+    // `module_name` must outlive the record.
+    LogRecord(std::string_view module_name, std::string message);
     // The start of a line in the log of changes. `result` is "ok", or the code of an error.
     static LogRecord of_change(std::string_view operation, std::string_view result);
 
@@ -42,7 +42,7 @@ class LogRecord {
   private:
     void add(std::string_view name, std::string_view json, std::string_view human, Shown shown);
 
-    std::string_view room_;
+    std::string_view module_name_;
     std::string message_;
     std::string human_fields_;
     std::string json_fields_;

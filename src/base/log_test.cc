@@ -84,7 +84,7 @@ TEST(LogRecord, CutsALongValueAndSaysSo) {
 
 struct Line {
     LogLevel level;
-    std::string room;
+    std::string module_name;
     std::string message;
     bool operator==(const Line&) const = default;
 };
@@ -94,8 +94,8 @@ class LogSinkTest : public testing::Test {
   protected:
     void SetUp() override {
         g_lines = &lines_;
-        set_log_sink([](LogLevel level, std::string_view room, std::string_view message) {
-            g_lines->push_back({level, std::string(room), std::string(message)});
+        set_log_sink([](LogLevel level, std::string_view module_name, std::string_view message) {
+            g_lines->push_back({level, std::string(module_name), std::string(message)});
         });
     }
     void TearDown() override {

@@ -118,7 +118,7 @@ std::string prometheus_text(const MetricsSnapshot& snapshot) {
     return out;
 }
 
-void Collected::add(std::vector<std::string> label_values, double value) {
+void SeriesSink::add(std::vector<std::string> label_values, double value) {
     HAMSTER_ASSERT(label_values.size() == names_->size(), label_values.size(), names_->size());
     Labels labels;
     labels.reserve(label_values.size());
@@ -183,11 +183,11 @@ void Metrics::collect_counters(std::string_view name, std::string_view help,
 }
 
 void Metrics::gauge_fn(std::string_view name, std::string_view help, std::function<double()> fn) {
-    collect_gauges(name, help, {}, [fn = std::move(fn)](Collected& out) { out.add({}, fn()); });
+    collect_gauges(name, help, {}, [fn = std::move(fn)](SeriesSink& out) { out.add({}, fn()); });
 }
 
 std::vector<Series> Metrics::series_of(const Family& family) {
-    Collected collected(&family.label_names);
+    SeriesSink collected(&family.label_names);
     if (family.collector) family.collector(collected);
     std::vector<Series> all;
     all.reserve(collected.values_.size() + family.counters.size() + family.gauges.size() +

@@ -78,7 +78,7 @@ using MetricsSnapshot = std::vector<Metric>;  // ordered by name
 std::string prometheus_text(const MetricsSnapshot& snapshot);
 
 // Where a collector puts the series that exist right now.
-class Collected {
+class SeriesSink {
   public:
     static constexpr std::size_t kMaxSeries = 1024;  // of one name; further ones are dropped
     // One value, in UTF-8, for each label that was registered, in that order. The same labels twice
@@ -87,11 +87,11 @@ class Collected {
 
   private:
     friend class Metrics;
-    explicit Collected(const std::vector<std::string>* names) : names_(names) {}
+    explicit SeriesSink(const std::vector<std::string>* names) : names_(names) {}
     const std::vector<std::string>* names_;
     std::map<Labels, double> values_;
 };
-using Collector = std::function<void(Collected&)>;
+using Collector = std::function<void(SeriesSink&)>;
 
 class Metrics {
   public:

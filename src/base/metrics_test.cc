@@ -87,7 +87,7 @@ TEST(Metrics, HistogramBucketsAreCumulativeSeconds) {
 TEST(Metrics, CollectedSeriesComeAndGo) {
     Metrics metrics;
     std::vector<std::string> buckets = {"b", "a", "b"};
-    metrics.collect_counters("c_total", "C", {"kind", "bucket"}, [&buckets](Collected& out) {
+    metrics.collect_counters("c_total", "C", {"kind", "bucket"}, [&buckets](SeriesSink& out) {
         for (const std::string& bucket : buckets) out.add({"k", bucket}, 0.25);
     });
     const std::string head = "# HELP c_total C\n# TYPE c_total counter\n";
@@ -97,12 +97,12 @@ TEST(Metrics, CollectedSeriesComeAndGo) {
     buckets.clear();
     EXPECT_EQ(metrics.render(), head);
     for (int i = 0; i < 2000; ++i) buckets.push_back(std::to_string(i));
-    EXPECT_EQ(metrics.snapshot().at(0).series.size(), Collected::kMaxSeries);
+    EXPECT_EQ(metrics.snapshot().at(0).series.size(), SeriesSink::kMaxSeries);
 }
 
 TEST(Metrics, ASnapshotCallsOnlyTheCollectorsThatItWants) {
     Metrics metrics;
-    metrics.collect_gauges("other", "O", {}, [](Collected&) { ADD_FAILURE(); });
+    metrics.collect_gauges("other", "O", {}, [](SeriesSink&) { ADD_FAILURE(); });
     metrics.histogram("t_seconds", "T").observe_us(100);
     const MetricsSnapshot all = metrics.snapshot([](auto name) { return name != "other"; });
     ASSERT_EQ(all.size(), 1U);

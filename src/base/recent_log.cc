@@ -28,20 +28,20 @@ KeptLines& kept_lines() {
 }  // namespace
 
 // The report itself takes care of the alarms that quote other stores.
-bool may_name_objects(std::string_view room) {
+bool may_name_objects(std::string_view module_name) {
     constexpr std::string_view kKnown[] = {"admin", "alarm",   "cli",  "cluster", "disks",
                                            "kv",    "meta",    "node", "objects", "raft",
                                            "rpc",   "runtime", "s3",   "shards",  "wal"};
-    return std::ranges::find(kKnown, room) == std::end(kKnown);
+    return std::ranges::find(kKnown, module_name) == std::end(kKnown);
 }
 
-std::string format_without_texts(fmt::string_view format, fmt::format_args args) {
+std::string format_redacted(fmt::string_view format, fmt::format_args args) {
     fmt::dynamic_format_arg_store<fmt::format_context> kept;
     const auto keep = [&kept]<class Value>(Value value) {
         if constexpr (std::is_arithmetic_v<Value>) {
             kept.push_back(value);
         } else {
-            kept.push_back(kLeftOut);
+            kept.push_back(kRedacted);
         }
     };
     for (int i = 0; args.get(i); ++i) fmt::visit_format_arg(keep, args.get(i));

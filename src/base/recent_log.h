@@ -15,12 +15,12 @@ namespace hamster::base {
 
 inline constexpr std::size_t kRecentLogLines = 2000;
 // The placeholder for a redacted argument.
-inline constexpr std::string_view kLeftOut = "(left out)";
+inline constexpr std::string_view kRedacted = "(left out)";
 
 // Returns false only for the modules whose log lines and errors are known to contain no object key.
-bool may_name_objects(std::string_view room);
-// Like fmt::vformat(), but replaces every argument that is not a number with kLeftOut.
-std::string format_without_texts(fmt::string_view format, fmt::format_args args);
+bool may_name_objects(std::string_view module_name);
+// Like fmt::vformat(), but replaces every argument that is not a number with kRedacted.
+std::string format_redacted(fmt::string_view format, fmt::format_args args);
 
 void keep_log_line(std::string line);
 // The oldest comes first.

@@ -74,7 +74,7 @@ bool is_utf16(std::string_view saved) {
            saved[1] == '\0';
 }
 
-Result<std::string> plain_text(std::string_view saved) {
+Result<std::string> normalize_text(std::string_view saved) {
     if (is_utf32(saved)) return fail(Code::kInvalid, "it looks like UTF-32: save it as UTF-8");
     std::string text;
     text.reserve(saved.size() / 2 * 3 + 1);
@@ -94,7 +94,7 @@ Result<std::string> plain_text(std::string_view saved) {
     return text;
 }
 
-std::string_view without_blanks(std::string_view text) {
+std::string_view trim_whitespace(std::string_view text) {
     constexpr std::string_view kBlanks = " \t\r\n";
     text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
     return text.substr(0, text.find_last_not_of(kBlanks) + 1);

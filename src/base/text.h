@@ -17,9 +17,9 @@ bool is_utf16(std::string_view saved);
 // are unchanged, so the result need not be valid UTF-8. Leaves no copy in freed memory, because the
 // text may be a key. Fails with kInvalid, and a context that begins with "it", names the cause and
 // quotes none of the input.
-Result<std::string> plain_text(std::string_view saved);
+Result<std::string> normalize_text(std::string_view saved);
 
 // Without the spaces, tabs and line ends around it.
-std::string_view without_blanks(std::string_view text);
+std::string_view trim_whitespace(std::string_view text);
 
 }  // namespace hamster::base

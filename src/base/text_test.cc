@@ -20,16 +20,16 @@ TEST(PlainText, IsTheSameHoweverItWasSaved) {
     const std::string plain = "a=ä\n\nb=€😀\n";
     for (const char* saved : {"a=ä\n\nb=€😀\n", "a=ä\r\n\r\nb=€😀\r\n", "a=ä\r\rb=€😀\r",
                               "\uFEFFa=ä\r\n\n\uFEFFb=€😀\n"}) {
-        EXPECT_EQ(plain_text(saved), plain);
+        EXPECT_EQ(normalize_text(saved), plain);
         EXPECT_FALSE(is_utf16(saved));
     }
     for (const bool is_big : {false, true}) {
         for (const char16_t* saved : {u"a=ä\r\n\r\nb=€😀\r\n", u"\uFEFFa=ä\r\rb=€😀\n"}) {
-            EXPECT_EQ(plain_text(as_utf16(saved, is_big)), plain);
+            EXPECT_EQ(normalize_text(as_utf16(saved, is_big)), plain);
         }
     }
-    EXPECT_EQ(plain_text(""), "");
-    EXPECT_EQ(plain_text("# f\xFCr root\n"), "# f\xFCr root\n");  // Latin-1 in a comment
+    EXPECT_EQ(normalize_text(""), "");
+    EXPECT_EQ(normalize_text("# f\xFCr root\n"), "# f\xFCr root\n");  // Latin-1 in a comment
 }
 
 TEST(PlainText, NamesWhatItCannotRead) {
@@ -43,7 +43,7 @@ TEST(PlainText, NamesWhatItCannotRead) {
         {"x=1\n" + as_utf16(u"y=2\r\n", false), "a part is UTF-16"},  // PowerShell's >>
     };
     for (const auto& [saved, cause] : cases) {
-        const auto text = plain_text(saved);
+        const auto text = normalize_text(saved);
         ASSERT_FALSE(text) << cause;
         EXPECT_TRUE(text.error().context.contains(cause)) << text.error().context;
     }

@@ -12,7 +12,7 @@ namespace hamster::base {
 
 // Returns the Levenshtein distance, except that swapping two adjacent characters counts as one
 // edit.
-inline std::size_t typos_between(std::string_view a, std::string_view b) {
+inline std::size_t edit_distance(std::string_view a, std::string_view b) {
     std::vector<std::size_t> before(b.size() + 1);
     std::vector<std::size_t> last(b.size() + 1);
     std::vector<std::size_t> row(b.size() + 1);
@@ -38,7 +38,7 @@ inline std::optional<std::string_view> closest(std::string_view word,
     std::optional<std::string_view> best;
     std::size_t best_distance = std::max<std::size_t>(1, word.size() / 3) + 1;
     for (const std::string_view candidate : candidates) {
-        const std::size_t d = typos_between(word, candidate);
+        const std::size_t d = edit_distance(word, candidate);
         if (d < best_distance) {
             best = candidate;
             best_distance = d;

@@ -6,8 +6,8 @@
 #include <iterator>
 #include <optional>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::base {
 

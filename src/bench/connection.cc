@@ -92,13 +92,13 @@ Task<Result<void>> Connection::attempt(const Request* request, Outcome* outcome)
     // A server that refuses early answers, and then stops reading: the answer says more.
     if (!sent && request->sends_object == 0) co_return std::unexpected(sent.error());
     auto answer = co_await http_->read_head(request->op != Op::kStat);
-    answered_ = http_->was_answered();
+    answered_ = http_->has_response_begun();
     if (!answer) co_return std::unexpected(sent ? answer.error() : sent.error());
     outcome->status = http_->head().status;
     kept_.clear();
     const bool is_object = request->op == Op::kGet && is_success(outcome->status);
     Content expected(options_->size, request->object, 0);
-    while (!http_->is_answer_done()) {
+    while (!http_->is_response_done()) {
         CO_TRY_ASSIGN(auto piece, co_await http_->read_body());
         CO_TRY(take(&expected, piece, is_object, outcome));
     }
@@ -123,7 +123,7 @@ Task<Result<bool>> Connection::send(const Request* request) {
     if (!request->body.empty()) pieces.push_back(base::as_bytes(request->body));
     if (request->expects_continue) {
         CO_TRY(co_await http_->stream().write(std::move(pieces)));
-        auto is_wanted = co_await http_->is_told_to_continue();
+        auto is_wanted = co_await http_->await_continue();
         if (!is_wanted || !*is_wanted) co_return is_wanted;
         pieces.clear();
     }

@@ -3,10 +3,10 @@ hamster_room(cli
     SOURCES
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
         completion.cc help.cc key_wrappers.cc subjects.cc declared_file.cc verbs/apply.cc
-        offline.cc ownership.cc provider_fetch.cc question.cc run.cc serve_options.cc
+        offline.cc ownership.cc provider_fetch.cc confirm.cc run.cc serve_options.cc
         test_settings.cc disks/offline_replace.cc disks/owners.cc disks/paths.cc disks/spare_socket.cc
         terminal.cc verbs.cc
-        config/configure.cc config/in_force.cc config/names.cc config/root_keys.cc config/sources.cc config/warnings.cc
+        config/configure.cc config/effective_settings.cc config/names.cc config/root_keys.cc config/sources.cc config/warnings.cc
         verbs/config.cc verbs/health.cc text/man_page.cc
         metrics/chart.cc metrics/figures.cc metrics/metrics_text.cc metrics/overview.cc
         metrics/overview_text.cc metrics/screen.cc verbs/jobs.cc verbs/report.cc verbs/metrics.cc verbs/top.cc
@@ -19,7 +19,7 @@ hamster_room(cli
         verbs/about.cc verbs/access.cc verbs/backup.cc verbs/bench.cc verbs/encrypt.cc verbs/layout.cc
         verbs/losses.cc verbs/maintenance.cc verbs/master_key.cc verbs/new_node.cc verbs/objects.cc
         minio/command_line.cc minio/default_buckets.cc minio/openid.cc minio/protections.cc
-        minio/server.cc minio/variables.cc minio/wishes.cc
+        minio/server.cc minio/variables.cc minio/settings.cc
         verbs/audit_export.cc verbs/audit_reads.cc verbs/audit_verify.cc verbs/compress.cc
         verbs/recover.cc verbs/retention.cc verbs/rotation.cc verbs/scrub.cc verbs/disk.cc
         verbs/confirm_move.cc verbs/history.cc verbs/publish.cc verbs/bucket.cc

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/testing/typed.h"
 
 namespace hamster::cli::aliases_test {

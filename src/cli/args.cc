@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
-#include "base/letters.h"
 #include "base/typos.h"
 
 namespace hamster::cli {
@@ -133,7 +133,7 @@ std::optional<std::string> Args::value(std::string_view flag) const {
     HAMSTER_ASSERT(spec != nullptr, flag);
     const auto given = given_.find(flag);
     if (given != given_.end()) return given->second;
-    if (!spec->fallback.empty()) return std::string(spec->fallback);
+    if (!spec->default_value.empty()) return std::string(spec->default_value);
     return std::nullopt;
 }
 

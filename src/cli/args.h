@@ -23,13 +23,13 @@ struct Flag {
     std::string_view name;   // without dashes
     std::string_view value;  // placeholder in the help; empty: a switch without a value
     std::string_view help;
-    std::string_view fallback;  // used when not given; empty: none
+    std::string_view default_value;  // used when not given; empty: none
     bool required = false;
-    bool needs_socket = false;      // refused with -endpoint
-    bool is_flag_only = false;      // can lose data: never from a variable or the file
-    bool repeats = false;           // may be given several times; commas then join its values
-    std::string_view choices = {};  // known values, which match in any case
-    std::string_view heading = {};  // in the help, above this flag and those after it
+    bool socket_only_error = false;  // refused with -endpoint
+    bool is_flag_only = false;       // can lose data: never from a variable or the file
+    bool repeats = false;            // may be given several times; commas then join its values
+    std::string_view choices = {};   // known values, which match in any case
+    std::string_view heading = {};   // in the help, above this flag and those after it
 };
 
 constexpr Flag with_choices(std::string_view choices, Flag flag) {
@@ -68,7 +68,7 @@ struct Verb {
     std::string_view summary;   // one line
     std::span<const Flag> flags;
     Run run;
-    std::string_view lesson = {};  // the long help, shown below the flags
+    std::string_view long_help = {};  // the long help, shown below the flags
     Role role = Role::kPlain;
     std::span<const Alias> aliases = {};  // verbs() adds them
 };
@@ -85,7 +85,7 @@ class Args {
     [[nodiscard]] const std::vector<std::string>& operands() const { return operands_; }
 
     // Like was_given(), but also true for a switch that was explicitly turned off.
-    [[nodiscard]] bool was_said(std::string_view flag) const { return said_.contains(flag); }
+    [[nodiscard]] bool was_set(std::string_view flag) const { return said_.contains(flag); }
     // Returns where a flag's value came from: a variable, or the file and its line. Empty if it
     // came from the command line or is not set.
     [[nodiscard]] std::string source_of(std::string_view flag) const;

@@ -70,7 +70,7 @@ TEST(Args, MistakesAreNamedWithTheRemedy) {
 
 TEST(Args, AFlagThatRepeatsKeepsAllItsValues) {
     constexpr Flag kRepeating[] = {
-        {.name = "bucket", .value = "NAME", .help = "", .fallback = "", .repeats = true}};
+        {.name = "bucket", .value = "NAME", .help = "", .default_value = "", .repeats = true}};
     const Verb verb{"import", "", "", kRepeating, nullptr};
     const std::vector<std::string> words{"-bucket", "a", "--bucket=b"};
     EXPECT_EQ(parse(verb, words).value().at("bucket"), "a,b");

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "runtime/real/cgroup.h"
 
 namespace hamster::cli {

@@ -7,8 +7,8 @@
 #include <csignal>
 #include <iostream>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 #include "runtime/real/text_file.h"
 
@@ -56,7 +56,7 @@ Result<std::string> secret_on_input(Terminal& terminal, const std::string& what)
     if (saved.size() > kMaxSavedSecretBytes) {
         return fail(Code::kTooLarge, "standard input is too long for a " + what);
     }
-    auto text = base::plain_text(saved);
+    auto text = base::normalize_text(saved);
     if (!text) return fail(std::move(text).error(), "standard input");
     return text;
 }
@@ -77,7 +77,7 @@ Result<std::string> read_chosen_secret(const std::string& path, Terminal& termin
     const bool is_input = path == "-";
     TRY_ASSIGN(const std::string text,
                is_input ? secret_on_input(terminal, what) : secret_in_file(path, what));
-    const std::string_view secret = base::without_blanks(text);
+    const std::string_view secret = base::trim_whitespace(text);
     const std::string source = is_input ? "standard input" : path;
     if (secret.empty()) return fail(Code::kInvalid, source + " is empty");
     if (secret.contains('\n')) {

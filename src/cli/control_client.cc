@@ -11,7 +11,7 @@
 #include <ostream>
 #include <utility>
 
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "admin/ops/declare/apply.h"
 #include "admin/ops/transfer/import_iam.h"
 #include "cli/disks/spare_socket.h"
@@ -43,7 +43,7 @@ runtime::Micros patience_for(const admin::Operation& operation) {
 Task<int> exchange_main(Loops* loops, http::ClientOptions options, http::Request request,
                         Result<http::Answer>* out) {
     http::Client client(&loops->control(), std::move(options));
-    request.deadline = loops->control().clock.now() + request.patience;
+    request.deadline = loops->control().clock.now() + request.step_timeout;
     auto answer = co_await client.ask(std::move(request), kMaxAnswerBytes);
     *out = std::move(answer);
     co_return 0;
@@ -137,8 +137,8 @@ Error why_not_running(const std::string& data_dir) {
 }
 
 Result<http::Answer> exchange(http::ClientOptions client, http::Request request,
-                              runtime::Micros patience) {
-    request.patience = patience;
+                              runtime::Micros step_timeout) {
+    request.step_timeout = step_timeout;
     runtime::real::Options options;
     options.io_loops = 1;
     options.pool_threads = 1;

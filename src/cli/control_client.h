@@ -33,7 +33,7 @@ Error why_not_running(const std::string& data_dir);
 
 // Sends one request and blocks, on event loops of its own. Errors are those of http::Client.
 Result<http::Answer> exchange(http::ClientOptions client, http::Request request,
-                              runtime::Micros patience);
+                              runtime::Micros step_timeout);
 
 // A typed response, and the JSON that it was parsed from.
 template <class Answer>

@@ -32,8 +32,8 @@ Result<std::string> read_referred(const std::string& reference, const std::files
 Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal& terminal) {
     DeclaredFile out{.source = path == "-" ? "the input" : path};
     TRY_ASSIGN(const std::string bytes,
-               runtime::real::read_saved_file(path == "-" ? "/dev/stdin" : path,
-                                              transfer::kMaxDeclarationBytes));
+               runtime::real::read_raw_file(path == "-" ? "/dev/stdin" : path,
+                                            transfer::kMaxDeclarationBytes));
     const std::filesystem::path folder = std::filesystem::path(path).parent_path();
     const auto read_once = [&](const std::string& reference) -> Result<std::string> {
         if (out.secrets.contains(reference)) return out.secrets[reference];

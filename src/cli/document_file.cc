@@ -30,8 +30,8 @@ Result<std::string> read_policy(const std::string& path, Terminal& terminal) {
     if (!policy) return text;  // the node decides what is valid
     const console::PolicyReview review = console::review_of(*policy);
     for (const console::PolicyWarning& warning : review.warnings) {
-        terminal.err << fmt::format("hamster: warning: {}, line {}: {}\n", shown_text(path),
-                                    warning.line, shown_text(warning.message));
+        terminal.err << fmt::format("hamster: warning: {}, line {}: {}\n", escape_for_display(path),
+                                    warning.line, escape_for_display(warning.message));
     }
     return text;
 }

@@ -129,7 +129,7 @@ std::string help_of_all() {
 
 std::string help_of(const Subject& subject) {
     std::string text = fmt::format("{}: {}\n\n", subject.name, subject.title);
-    if (!subject.lesson.empty()) text += fmt::format("{}\n", subject.lesson);
+    if (!subject.long_help.empty()) text += fmt::format("{}\n", subject.long_help);
     bool asks_a_node = false;
     for (const Example& example : subject.examples) {
         const Verb& verb = verb_of(example);
@@ -148,7 +148,8 @@ std::string help_of(const Verb& verb) {
         if (!flag.heading.empty()) text += fmt::format("\n{}:\n", flag.heading);
         text += help_row(flag_usage(flag), flag_meaning(flag), kMeaningIndent);
     }
-    if (const std::string lesson = lesson_of(verb); !lesson.empty()) text += "\n" + lesson;
+    if (const std::string long_help = long_help_of(verb); !long_help.empty())
+        text += "\n" + long_help;
     return text + old_spellings_of(verb);
 }
 
@@ -158,13 +159,13 @@ std::string more_about(const Verb& verb) {
     return fmt::format("\nSee also `hamster help {}`.\n", home_of(verb).subject);
 }
 
-std::string lesson_of(const Verb& verb) {
+std::string long_help_of(const Verb& verb) {
     const std::string_view example = home_of(verb).example;
-    if (example == verb.path || verb.lesson.contains(fmt::format("hamster {} ", verb.path))) {
-        return std::string(verb.lesson);
+    if (example == verb.path || verb.long_help.contains(fmt::format("hamster {} ", verb.path))) {
+        return std::string(verb.long_help);
     }
-    return fmt::format("{}{}Example:\n  hamster {}\n", verb.lesson, verb.lesson.empty() ? "" : "\n",
-                       example);
+    return fmt::format("{}{}Example:\n  hamster {}\n", verb.long_help,
+                       verb.long_help.empty() ? "" : "\n", example);
 }
 
 std::string flag_usage(const Flag& flag) {
@@ -174,9 +175,9 @@ std::string flag_usage(const Flag& flag) {
 std::string flag_meaning(const Flag& flag) {
     std::string note;
     if (flag.required) note = " (required)";
-    if (flag.needs_socket) note = " (only with -data-dir)";
+    if (flag.socket_only_error) note = " (only with -data-dir)";
     if (flag.is_flag_only) note = " (only as a flag)";
-    if (!flag.fallback.empty()) note = fmt::format(" (default {})", flag.fallback);
+    if (!flag.default_value.empty()) note = fmt::format(" (default {})", flag.default_value);
     return fmt::format("{}{}", flag.help, note);
 }
 

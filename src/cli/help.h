@@ -18,7 +18,7 @@ std::string help_of(const Verb& verb);
 // subject.
 std::string more_about(const Verb& verb);
 
-std::string lesson_of(const Verb& verb);     // the long help, with an example
+std::string long_help_of(const Verb& verb);  // the long help, with an example
 std::string flag_usage(const Flag& flag);    // -s3 ADDRESS
 std::string flag_meaning(const Flag& flag);  // with its default
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "crypto/wipe.h"
 #include "keys/key_program.h"
 #include "keys/key_vault.h"
@@ -21,7 +21,7 @@ constexpr std::size_t kMaxKeyFile = 64U << 10U;
 
 Result<Wrapper> from_file(const std::string& path, crypto::KeySource* random) {
     // Not as a text yet: it may be the 32 bytes themselves.
-    TRY_ASSIGN(std::string saved, runtime::real::read_saved_file(path, kMaxKeyFile));
+    TRY_ASSIGN(std::string saved, runtime::real::read_raw_file(path, kMaxKeyFile));
     if (saved.empty()) return fail(Code::kInvalid, path + " is empty");
     auto wrapper = crypto::make_key_file_wrapper(saved, random);
     crypto::wipe(saved);

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "admin/change_log.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/disks/owners.h"
 #include "cli/disks/paths.h"
 #include "cli/ownership.h"
@@ -27,7 +27,7 @@ runtime::Task<Result<std::vector<std::string>>> check_as_fitting_user(const Offl
     auto found = co_await check_owners(offline->loops, offline->disks, kForDevelopment);
     if (found || ::geteuid() != 0) co_return found;
     for (const std::string& path : offline->disks.paths) {
-        CO_TRY_ASSIGN(const bool is_owner, go_on_as_owner(path));
+        CO_TRY_ASSIGN(const bool is_owner, switch_to_owner(path));
         if (!is_owner) continue;
         co_return co_await check_owners(offline->loops, offline->disks, kForDevelopment);
     }
@@ -58,7 +58,7 @@ runtime::Task<int> open_and_work(Offline offline, Absent absent, Terminal* termi
 
 }  // namespace
 
-int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work) {
+int run_without_opening_disks(const Args& args, Terminal& terminal, const OfflineWork& work) {
     auto disks = disk_options(args);
     if (!disks) return report_error(terminal, disks.error(), kExitUsage);
     runtime::real::Options options;
@@ -69,8 +69,9 @@ int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work) {
                          nullptr);
 }
 
-int work_on(const Args& args, Absent absent, Terminal& terminal, const OfflineWork& work) {
-    return work_beside(args, terminal, [&](const Offline* offline) {
+int run_with_open_disks(const Args& args, Absent absent, Terminal& terminal,
+                        const OfflineWork& work) {
+    return run_without_opening_disks(args, terminal, [&](const Offline* offline) {
         return open_and_work(*offline, absent, &terminal, &work);
     });
 }

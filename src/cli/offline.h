@@ -23,15 +23,17 @@ struct Offline {
     runtime::real::Loops* loops = nullptr;
     node::DiskOptions disks;
     std::vector<std::string> labelled;  // where disks with a label were found
-    runtime::World* world = nullptr;    // of the node; with `disks.set`, only in work_on()
+    runtime::World* world =
+        nullptr;  // of the node; with `disks.set`, only in run_with_open_disks()
 };
 // Returns the exit code.
 using OfflineWork = std::function<runtime::Task<int>(const Offline*)>;
 
 // Runs `work`, if this user may use the disks. It opens and locks none of them.
-int work_beside(const Args& args, Terminal& terminal, const OfflineWork& work);
+int run_without_opening_disks(const Args& args, Terminal& terminal, const OfflineWork& work);
 // The same, with the disks open.
-int work_on(const Args& args, Absent absent, Terminal& terminal, const OfflineWork& work);
+int run_with_open_disks(const Args& args, Absent absent, Terminal& terminal,
+                        const OfflineWork& work);
 
 // Writes the change-log line for such a subcommand. No node is running, so it goes to this
 // process's standard error. `error` is null after a success.

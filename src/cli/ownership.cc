@@ -24,8 +24,8 @@
 #include "node/bucket_folders.h"
 #include "node/data_dir.h"
 #include "runtime/real/descriptors.h"
+#include "runtime/real/ignored_names.h"
 #include "runtime/real/local_process.h"
-#include "runtime/real/strays.h"
 
 namespace hamster::cli {
 
@@ -83,7 +83,7 @@ void walk(const std::string& data_dir, Judge judge) {
                                node::may_be_bucket_folder(name) &&
                                std::filesystem::is_empty(entry->path(), ignored);
         if (is_bucket || name == "lost+found" || name == node::kControlSocket ||
-            runtime::real::is_stray(name)) {
+            runtime::real::is_ignored_name(name)) {
             if (is_directory) entry.disable_recursion_pending();
             continue;
         }
@@ -269,7 +269,7 @@ std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
     return std::nullopt;
 }
 
-Result<bool> go_on_as_owner(const std::string& data_dir) {
+Result<bool> switch_to_owner(const std::string& data_dir) {
     const auto owner = owner_to_become(data_dir);
     if (!owner) return false;
     TRY(become_owner(*owner));

@@ -27,7 +27,7 @@ std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
 
 // If root must not write this node's directory, the whole process switches permanently to its
 // owner. Returns whether it did.
-Result<bool> go_on_as_owner(const std::string& data_dir);
+Result<bool> switch_to_owner(const std::string& data_dir);
 
 struct ReadableFile {
     std::string path;    // absolute

@@ -18,7 +18,7 @@
 
 namespace hamster::cli {
 
-inline constexpr auto kLookEvery = std::chrono::seconds(1);
+inline constexpr auto kPollEvery = std::chrono::seconds(1);
 inline constexpr int kMaxFailures = 60;  // polls in a row, to outlast a restart or an election
 
 // One line, written over again on a terminal.
@@ -52,15 +52,16 @@ class ProgressLine {
 
 // The result of one poll. Nullopt: the work is still running.
 template <class Outcome>
-using Look = Result<std::optional<Outcome>>;
+using PollResult = Result<std::optional<Outcome>>;
 
 // Polls until there is an outcome. Failed polls are retried up to kMaxFailures times, but kDenied
 // ends the wait at once.
 template <class Outcome>
-Result<Outcome> watch(Terminal& terminal, const std::function<Look<Outcome>(ProgressLine&)>& look) {
+Result<Outcome> watch(Terminal& terminal,
+                      const std::function<PollResult<Outcome>(ProgressLine&)>& look) {
     ProgressLine line(&terminal);
     for (int failures = 0;;) {
-        Look<Outcome> looked = look(line);
+        PollResult<Outcome> looked = look(line);
         if (!looked && looked.error().code == Code::kDenied) {
             line.end();
             return fail(looked.error(), "the work goes on, but cannot be watched");
@@ -72,7 +73,7 @@ Result<Outcome> watch(Terminal& terminal, const std::function<Look<Outcome>(Prog
             return std::move(**looked);
         }
         if (!looked) line.show("the cluster does not answer: " + looked.error().context);
-        std::this_thread::sleep_for(kLookEvery);
+        std::this_thread::sleep_for(kPollEvery);
     }
 }
 

@@ -16,9 +16,9 @@ constexpr runtime::Micros kProviderPatience = std::chrono::seconds(10);
 constexpr std::size_t kMaxProviderAnswer = 256U << 10U;  // a hundred keys with their certificates
 
 // A provider is asked seldom: no connection is worth keeping.
-Task<Result<iam::ProviderAnswer>> fetch_from_provider(http::ClientOptions options,
-                                                      runtime::World* world,
-                                                      iam::ProviderQuestion question) {
+Task<Result<iam::ProviderHttpResponse>> fetch_from_provider(http::ClientOptions options,
+                                                            runtime::World* world,
+                                                            iam::ProviderHttpRequest question) {
     http::Request request;
     CO_TRY_ASSIGN(request.url, http::parse_url(question.url));
     request.headers = {{"Accept", "application/json, */*"}};
@@ -36,7 +36,8 @@ Task<Result<iam::ProviderAnswer>> fetch_from_provider(http::ClientOptions option
     http::Client client(world, std::move(options));
     auto answer = co_await client.ask(std::move(request), kMaxProviderAnswer);
     if (!answer) co_return fail(std::move(answer).error(), question.url);
-    co_return iam::ProviderAnswer{static_cast<int>(answer->head.status), std::move(answer->body)};
+    co_return iam::ProviderHttpResponse{static_cast<int>(answer->head.status),
+                                        std::move(answer->body)};
 }
 
 }  // namespace

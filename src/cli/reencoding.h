@@ -21,7 +21,7 @@ namespace hamster::cli {
 template <class Parts, class Request, class Answer>
 Result<Reply<Answer>> wait_for_reencoding(const Args& args, Terminal& terminal,
                                           admin::Handler<Parts, Request, Answer> handler) {
-    return watch<Reply<Answer>>(terminal, [&](ProgressLine& line) -> Look<Reply<Answer>> {
+    return watch<Reply<Answer>>(terminal, [&](ProgressLine& line) -> PollResult<Reply<Answer>> {
         TRY_ASSIGN(Reply<Answer> now, ask(args, handler, {.action = "look"}));
         if (now.running != true) {  // in one of the answers it is optional
             now.as_sent.get_object()["done"] = true;

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/log.h"
 #include "bench/options.h"
 #include "cli/config/root_keys.h"
@@ -280,7 +280,7 @@ Result<node::Options> node_options(const Args& args) {
 
 Result<node::Options> serve_options(const Args& args, const Terminal& terminal) {
     TRY_ASSIGN(node::Options options, node_options(args));
-    options.accepts_less = args.is_on("accept-less-redundancy");
+    options.accepts_less_redundancy = args.is_on("accept-less-redundancy");
     options.replaces = args.value("replaces").value_or("");
     if (!options.replaces.empty() && !args.was_given("token")) {
         return fail(Code::kInvalid, "-replaces is for a node that joins: give -token, too");

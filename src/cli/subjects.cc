@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
-#include "base/letters.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {

@@ -22,7 +22,7 @@ struct Subject {
     std::string_view name;
     std::string_view title;  // in the words of somebody who does not know the subcommands
     std::span<const Example> examples;
-    std::string_view lesson = {};  // shown above the examples
+    std::string_view long_help = {};  // shown above the examples
 };
 
 // The overview of `hamster help` lists each subcommand of the first subject.

@@ -14,7 +14,7 @@ std::vector<Flag> all_flags(const Verb& verb) {
     std::vector<Flag> flags;
     for (const Flag& flag : verb.flags) {
         flags.push_back(flag);
-        if (flag.name != kAskedNode.name) continue;
+        if (flag.name != kLocalNode.name) continue;
         const bool has_choice = !flag.required && verb.role == Role::kPlain;
         if (has_choice) flags.insert(flags.end(), {kEndpoint, kEndpointCa});
         flags.push_back(kConfig);

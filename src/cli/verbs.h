@@ -16,7 +16,7 @@ std::span<const Verb> verbs();
 // For a subcommand that works on the data directory itself, or calls an operation with kSocketOnly.
 inline constexpr Flag kDataDir{"data-dir", "DIR", "the node's data directory", "", true};
 // For every other subcommand that calls a node. verbs() adds -endpoint and -endpoint-ca after it.
-inline constexpr Flag kAskedNode{"data-dir", "DIR", "the data directory of a node on this machine",
+inline constexpr Flag kLocalNode{"data-dir", "DIR", "the data directory of a node on this machine",
                                  ""};
 inline constexpr Flag kEndpoint{
     "endpoint", "URL", "or the address of its console; needs a key pair in the environment", ""};
@@ -27,7 +27,7 @@ inline constexpr Flag kConfig{
     "config", "FILE", "the node's file of settings, or `none`. Else /etc/hamster/hamster.conf", ""};
 inline constexpr Flag kJson{"json", "", "print JSON", ""};
 inline constexpr Flag kNoWait{"no-wait", "", "start it and return at once", ""};
-inline constexpr Flag kClientFlags[] = {kAskedNode, kJson};
+inline constexpr Flag kClientFlags[] = {kLocalNode, kJson};
 
 // Without -config. Each of them is a setting.
 std::span<const Flag> serve_flags();

@@ -47,14 +47,14 @@ Cluster::Cluster(runtime::World* control, jobs::Runner* runner, const Links::Loo
       keys_(keys),
       secrets_(secrets),
       self_(self),
-      acquaintances_(std::move(acquaintances)),
-      founder_(NodeId::from_bytes(acquaintances_.founder()).value_or(NodeId{})),
-      homecoming_(control, std::move(epoch)),
-      links_(control, loops, self, std::move(credentials), &roster_, &homecoming_),
+      known_members_(std::move(acquaintances)),
+      founder_(NodeId::from_bytes(known_members_.founder()).value_or(NodeId{})),
+      rejoin_(control, std::move(epoch)),
+      links_(control, loops, self, std::move(credentials), &roster_, &rejoin_),
       jobs_(runner, "cluster") {
-    roster_.know(acquaintances_);
-    links_.on_meeting([this](NodeId node, const rpc::Epoch& theirs) {
-        homecoming_.meet(node, roster_.name_of(node), theirs);
+    roster_.know(known_members_);
+    links_.on_handshake([this](NodeId node, const rpc::Epoch& theirs) {
+        rejoin_.meet(node, roster_.name_of(node), theirs);
     });
 }
 
@@ -67,8 +67,8 @@ void Cluster::attach(meta::Replica* replica) {
     if (!trust) tell_unreadable(trust.error());
     if (trust && *trust) founder_ = NodeId::from_bytes((*trust)->founder()).value_or(NodeId{});
     // Without rows, who never joined has founded it.
-    if (!trust && acquaintances_.nodes().empty()) founder_ = self_;
-    links_.set_time([this] { return std::max(replica_->last_stamp(), acquaintances_.stamp_ms()); });
+    if (!trust && known_members_.nodes().empty()) founder_ = self_;
+    links_.set_time([this] { return std::max(replica_->last_stamp(), known_members_.stamp_ms()); });
     note_others();
     note_secret();
     links_.attach(replica);
@@ -97,25 +97,25 @@ void Cluster::note_secret() {
 
 // A node that loses its metadata still has to find the others. One that was always alone has no
 // such file.
-void Cluster::note_acquaintances() {
-    const bool has_any = roster_.nodes().size() > 1 || !acquaintances_.nodes().empty();
+void Cluster::note_known_members() {
+    const bool has_any = roster_.nodes().size() > 1 || !known_members_.nodes().empty();
     // A log that comes anew begins with the founder alone.
-    const bool is_old = replica_->driver().applied().value < homecoming_.epoch().floor_index();
-    if (!has_any || is_old || is_keeping_ || keeper_ == nullptr || !gate_.is_open()) return;
+    const bool is_old = replica_->driver().applied().value < rejoin_.epoch().floor_index();
+    if (!has_any || is_old || is_keeping_ || controller_ == nullptr || !gate_.is_open()) return;
     is_keeping_ = true;
-    runtime::spawn(control_->executor, gate_, "cluster acquaintances", keep_acquaintances());
+    runtime::spawn(control_->executor, gate_, "cluster acquaintances", save_known_members());
 }
 
-Task<void> Cluster::keep_acquaintances() {
+Task<void> Cluster::save_known_members() {
     while (roster_.nodes().contains(self_)) {
-        proto::Acquaintances next = acquainted(acquaintances_, roster_, founder_);
-        if (next.SerializeAsString() == acquaintances_.SerializeAsString()) break;
-        auto stored = co_await store_acquaintances(&control_->disk, next);
+        proto::Acquaintances next = acquainted(known_members_, roster_, founder_);
+        if (next.SerializeAsString() == known_members_.SerializeAsString()) break;
+        auto stored = co_await store_known_members(&control_->disk, next);
         if (!stored) {
-            LOG_WARN("cluster", "{}: {}", kAcquaintancesFile, stored.error().context);
+            LOG_WARN("cluster", "{}: {}", kKnownMembersFile, stored.error().context);
             break;
         }
-        acquaintances_ = std::move(next);
+        known_members_ = std::move(next);
     }
     is_keeping_ = false;
 }
@@ -128,23 +128,23 @@ void Cluster::on_change() {
         tell_unreadable(removed.error());
         return;
     }
-    note_acquaintances();
+    note_known_members();
     for (const NodeId& id : *removed) {
         links_.forget(id);
         if (id != self_) {
             LOG_INFO("cluster", "node {} was removed", id.hex());
-        } else if (keeper_) {
-            keeper_->note_removed("its metadata says so");
+        } else if (controller_) {
+            controller_->note_removed("its metadata says so");
         }
     }
 }
 
-Result<void> Cluster::open(proto::Node self, const std::string& listen, Host host,
-                           PeerDesk::Setting peers) {
+Result<void> Cluster::open(proto::Node self, const std::string& listen, NodeHooks host,
+                           DiscoveryServer::Setting peers) {
     HAMSTER_ASSERT(replica_ != nullptr);
     address_ = self.address();
-    join_server_ = std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(),
-                                                &homecoming_.epoch());
+    join_server_ =
+        std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(), &rejoin_.epoch());
     if (CopyGuard* const guard = copy_guard_) {
         join_server_->pass_on(guard);
         links_.answer(kConfirmMove,
@@ -153,54 +153,56 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, Host hos
     }
     if (host.is_like_minio) join_server_->pass_on_like_minio();
     links_.set_mark(host.seeker_mark);
-    homecoming_.watch(
+    rejoin_.watch(
         [this, call = host.on_superseded] {
             replica_->end_waiting();
             if (call) call();
         },
         [this] { return replica_->here().times().value_or(meta::View::Times{}).changed_ms; });
-    rotation_part_ =
-        std::make_unique<RotationPart>(control_, keys_, replica_, &links_, secrets_, self_,
-                                       RotationPart::Root{host.root_pair, host.root_rounds});
-    rotation_part_->on_credentials(host.on_credentials);
-    keeper_ = std::make_unique<Keeper>(control_, replica_, &links_, &roster_, &homecoming_,
-                                       std::move(self), std::move(host));
-    peer_desk_ = std::make_unique<PeerDesk>(replica_, &links_, join_server_.get(), keeper_.get(),
-                                            self_, std::move(peers));
-    join_server_->answer_peers(
-        [this](proto::PeerMessage question) { return peer_desk_->reply(std::move(question)); });
+    local_rotation_ =
+        std::make_unique<LocalRotation>(control_, keys_, replica_, &links_, secrets_, self_,
+                                        LocalRotation::Root{host.root_pair, host.root_rounds});
+    local_rotation_->on_credentials(host.on_credentials);
+    controller_ = std::make_unique<ClusterController>(control_, replica_, &links_, &roster_,
+                                                      &rejoin_, std::move(self), std::move(host));
+    discovery_server_ = std::make_unique<DiscoveryServer>(
+        replica_, &links_, join_server_.get(), controller_.get(), self_, std::move(peers));
+    join_server_->answer_peers([this](proto::PeerMessage question) {
+        return discovery_server_->reply(std::move(question));
+    });
     port_ = std::make_unique<Port>(
         control_,
-        Port::Takers{
+        Port::Handlers{
             [this](rpc::StreamPtr stream) { links_.peers().serve(std::move(stream)); },
             [this](rpc::StreamPtr stream) { return join_server_->serve(std::move(stream)); }});
-    rotation_ = std::make_unique<RotationKeeper>(keys_, replica_, secrets_, rotation_part_.get(),
-                                                 [this] { return keeper_->members_here(); });
+    rotation_ =
+        std::make_unique<RotationController>(keys_, replica_, secrets_, local_rotation_.get(),
+                                             [this] { return controller_->members_here(); });
     TRY(port_->open(listen, links_.tls()));
     links_.on_renewed([this] { port_->show(links_.tls()); });
-    keeper_->start(&jobs_);
+    controller_->start(&jobs_);
     rotation_->start(&jobs_);
-    note_acquaintances();
+    note_known_members();
     return {};
 }
 
 Task<void> Cluster::stop() {
-    if (keeper_) {
+    if (controller_) {
         const raft::Core& core = replica_->driver().core();
         const bool has_others = core.members().voters.size() > 1;
-        if (core.role() == raft::Role::kLeader && has_others && homecoming_.takes_part()) {
-            auto moved = co_await keeper_->transfer(NodeId{});
+        if (core.role() == raft::Role::kLeader && has_others && rejoin_.takes_part()) {
+            auto moved = co_await controller_->transfer(NodeId{});
             if (!moved) LOG_INFO("cluster", "stopping as leader: {}", moved.error().context);
         }
     }
     links_.on_renewed({});
     if (port_) co_await port_->stop();
-    if (rotation_part_) rotation_part_->end();
+    if (local_rotation_) local_rotation_->end();
     co_await jobs_.stop();
-    if (keeper_) co_await keeper_->stop();
+    if (controller_) co_await controller_->stop();
     co_await links_.stop();
     co_await gate_.close();
-    co_await homecoming_.stop();
+    co_await rejoin_.stop();
     if (replica_ != nullptr) replica_->watch({});
 }
 

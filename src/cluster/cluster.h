@@ -8,14 +8,14 @@
 #include <string>
 
 #include "base/result.h"
-#include "cluster/forming/peer_desk.h"
+#include "cluster/forming/discovery_server.h"
+#include "cluster/membership/cluster_controller.h"
 #include "cluster/membership/join_server.h"
-#include "cluster/membership/keeper.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/port.h"
 #include "cluster/transport/roster.h"
-#include "cluster/trust/rotation_keeper.h"
-#include "cluster/trust/rotation_part.h"
+#include "cluster/trust/local_rotation.h"
+#include "cluster/trust/rotation_controller.h"
 #include "cluster/trust/secrets.h"
 #include "cluster/trust/trust.h"
 #include "jobs/runner.h"
@@ -30,7 +30,7 @@ class Cluster {
             proto::Acquaintances acquaintances, proto::Epoch epoch);
 
     // The transports for the metadata replica and the data path. Attach both before open().
-    [[nodiscard]] meta::Wire* wire() { return &links_; }
+    [[nodiscard]] meta::PeerTransport* wire() { return &links_; }
     [[nodiscard]] objects::Remote* remote() { return &links_; }
     // From here on the list of members is kept up to date from the metadata.
     void attach(meta::Replica* replica);
@@ -44,22 +44,22 @@ class Cluster {
     [[nodiscard]] bool has_secret() const { return has_secret_; }
 
     // Listens on the cluster port at `listen` and starts the jobs. `self` describes this node.
-    Result<void> open(proto::Node self, const std::string& listen, Host host,
-                      PeerDesk::Setting peers);
+    Result<void> open(proto::Node self, const std::string& listen, NodeHooks host,
+                      DiscoveryServer::Setting peers);
     // Transfers leadership if there are other voters, then stops the jobs and closes all
     // connections. Must also be called if open() failed or was never called.
     runtime::Task<void> stop();
 
     [[nodiscard]] const Roster& roster() const { return roster_; }
     [[nodiscard]] Links& links() { return links_; }
-    [[nodiscard]] Homecoming& homecoming() { return homecoming_; }
-    [[nodiscard]] Keeper& keeper() { return *keeper_; }
+    [[nodiscard]] Rejoin& rejoin() { return rejoin_; }
+    [[nodiscard]] ClusterController& controller() { return *controller_; }
     [[nodiscard]] JoinServer& join_server() { return *join_server_; }
     // This node's part in rotations of the cluster secret and the CA. Valid after open().
-    [[nodiscard]] RotationPart& rotation() { return *rotation_part_; }
+    [[nodiscard]] LocalRotation& rotation() { return *local_rotation_; }
     // When this node's certificate expires, in ms since 1970; 0 if that is not known yet.
     [[nodiscard]] std::uint64_t certificate_ends_ms() const {
-        return rotation_part_ ? rotation_part_->certificate_ends_ms() : 0;
+        return local_rotation_ ? local_rotation_->certificate_ends_ms() : 0;
     }
     // This node's row in the metadata, or else the record that it got when it joined, or nullptr.
     [[nodiscard]] const proto::Node* self() const { return roster_.find(self_); }
@@ -67,8 +67,8 @@ class Cluster {
     [[nodiscard]] const std::string& address() const { return address_; }
     // The format level according to the local metadata. Valid after attach().
     [[nodiscard]] std::uint32_t level() const { return replica_->level(); }
-    // See Links::mistaken().
-    [[nodiscard]] std::string mistaken() const { return links_.mistaken(); }
+    // See Links::wrong_cluster_notice().
+    [[nodiscard]] std::string wrong_cluster_notice() const { return links_.wrong_cluster_notice(); }
     // The first member. It holds the blobs from before the first layout that name no holder.
     [[nodiscard]] NodeId founder() const { return founder_; }
 
@@ -76,28 +76,28 @@ class Cluster {
     void on_change();
     void note_others();
     void note_secret();
-    void note_acquaintances();
-    runtime::Task<void> keep_acquaintances();
+    void note_known_members();
+    runtime::Task<void> save_known_members();
 
     runtime::World* control_;
     crypto::KeySource* keys_;
     Secrets* secrets_;
     bool has_secret_ = true;
     const NodeId self_;
-    proto::Acquaintances acquaintances_;  // the members, as last saved in cluster.acquaintances
+    proto::Acquaintances known_members_;  // the members, as last saved in cluster.acquaintances
     bool is_keeping_ = false;             // that file is being written
     NodeId founder_;
     std::string address_;
     Roster roster_;
-    Homecoming homecoming_;
+    Rejoin rejoin_;
     Links links_;
     CopyGuard* copy_guard_ = nullptr;
     meta::Replica* replica_ = nullptr;
     std::unique_ptr<JoinServer> join_server_;
-    std::unique_ptr<PeerDesk> peer_desk_;
-    std::unique_ptr<Keeper> keeper_;
-    std::unique_ptr<RotationPart> rotation_part_;
-    std::unique_ptr<RotationKeeper> rotation_;
+    std::unique_ptr<DiscoveryServer> discovery_server_;
+    std::unique_ptr<ClusterController> controller_;
+    std::unique_ptr<LocalRotation> local_rotation_;
+    std::unique_ptr<RotationController> rotation_;
     std::unique_ptr<Port> port_;
     jobs::Group jobs_;
     runtime::Gate gate_;

@@ -25,7 +25,7 @@ struct NodeKeys {
     std::string sample{};
 };
 
-struct Host {
+struct NodeHooks {
     std::function<proto::Health()> health;  // must not block
     // Returns the shards that this node has lost. Must not block.
     std::function<proto::ShardGaps()> gaps = [] { return proto::ShardGaps(); };
@@ -35,7 +35,7 @@ struct Host {
     std::function<runtime::Task<bool>()> holds_level;
     // Called when this node's row, as of the given log index, matches its configuration.
     std::function<runtime::Task<void>(base::LogIndex)> on_known;
-    // Called when the node has met a later recovery epoch and must restart; see homecoming.h.
+    // Called when the node has met a later recovery epoch and must restart; see rejoin.h.
     std::function<void()> on_superseded;
     std::uint32_t level = meta::kLevel;  // the highest format level that this release knows
     // Returns the fingerprints of root's key pairs; see root_mark() in root_keys.h.

@@ -11,7 +11,7 @@ namespace hamster::console {
 namespace {
 
 // Two clusters on one host must not replace each other's cookies.
-std::string cookie_name(const Site& site, std::string_view kind) {
+std::string cookie_name(const SharedState& site, std::string_view kind) {
     return fmt::format("hamster-{}-{}", kind, site.facts->cluster.hex().substr(24));
 }
 
@@ -59,10 +59,11 @@ proto::Caller Call::caller(std::string_view operation, const s3::Identity* by,
         return s3::caller_of(operation, {*head, *by, visit->request_id(), "console"},
                              *context->settings, details);
     }
-    proto::Caller stranger = s3::stranger_at(*head, visit->request_id(), *context->settings);
+    proto::Caller stranger =
+        s3::unauthenticated_caller(*head, visit->request_id(), *context->settings);
     stranger.set_operation(std::string(operation));
     stranger.set_via("console");
-    stranger.set_user(vouched_for);
+    stranger.set_user(verified_subject);
     stranger.set_details(s3::details_text(details));
     return stranger;
 }

@@ -11,23 +11,23 @@
 
 #include "base/log_record.h"
 #include "console/sessions.h"
-#include "console/site.h"
-#include "s3/audit/notes.h"
-#include "s3/front/door.h"
+#include "console/shared_state.h"
+#include "s3/audit/records.h"
+#include "s3/front/endpoint.h"
 
 namespace hamster::console {
 
 // `site` (the console's shared state), `context` and the authenticator of `visit` outlive the
 // reply; the rest does not.
 struct Call {
-    const Site* site = nullptr;
+    const SharedState* site = nullptr;
     s3::Context* context = nullptr;
-    s3::Visit* visit = nullptr;
+    s3::EndpointRequest* visit = nullptr;
     const s3::RequestHead* head = nullptr;
     const Session* session = nullptr;           // null in an operation that is open to anybody
     std::vector<std::string> new_cookies = {};  // sent with an error response, too
-    std::string vouched_for = {};  // PROVIDER:SUBJECT that single sign-on has just verified
-    std::string claimed_key = {};  // an existing access key that was given with a wrong secret
+    std::string verified_subject = {};  // PROVIDER:SUBJECT that single sign-on has just verified
+    std::string claimed_key = {};       // an existing access key that was given with a wrong secret
 
     [[nodiscard]] const s3::Identity& who() const { return session->caller.identity(); }
     [[nodiscard]] std::uint64_t now_ms() const { return context->metadata->clocks_now(); }

@@ -8,8 +8,8 @@
 #include <boost/json/value.hpp>
 #include <set>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/digest.h"
 
 namespace hamster::console {
@@ -135,9 +135,9 @@ std::string authorization_url(const Endpoints& endpoints, const CodeFlow& flow,
         base::base64url_encode(base::as_bytes(challenge)));
 }
 
-iam::ProviderQuestion code_exchange(const Endpoints& endpoints, const CodeFlow& flow,
-                                    std::string_view code, std::string_view secret) {
-    iam::ProviderQuestion question{
+iam::ProviderHttpRequest code_exchange(const Endpoints& endpoints, const CodeFlow& flow,
+                                       std::string_view code, std::string_view secret) {
+    iam::ProviderHttpRequest question{
         .url = endpoints.token,
         .form = fmt::format(
             "grant_type=authorization_code&code={}&redirect_uri={}&code_verifier={}",
@@ -153,7 +153,7 @@ iam::ProviderQuestion code_exchange(const Endpoints& endpoints, const CodeFlow& 
     return question;
 }
 
-Outcome<Tokens> tokens_in(const iam::ProviderAnswer& answer, const CodeFlow& flow) {
+Outcome<Tokens> tokens_in(const iam::ProviderHttpResponse& answer, const CodeFlow& flow) {
     const boost::json::object object = provider_object(answer.body);
     Tokens tokens{member_text(object, "id_token"), member_text(object, "access_token")};
     if (!is_plain_url(tokens.access)) tokens.access.clear();  // it goes into a header
@@ -195,7 +195,7 @@ std::optional<iam::WebToken> roles_token(std::string_view access_token,
     return std::move(*token);
 }
 
-Outcome<s3::SentFacts> userinfo_in(const iam::ProviderAnswer& answer,
+Outcome<s3::SentFacts> userinfo_in(const iam::ProviderHttpResponse& answer,
                                    const iam::WebToken& id_token) {
     if (answer.status != 200)
         return iam::refuse(kProviderFailed, fmt::format("it answers {}", answer.status));

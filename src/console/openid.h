@@ -40,14 +40,14 @@ iam::Outcome<> check_redirect(std::string_view redirect_uri, std::string_view or
 std::string authorization_url(const Endpoints& endpoints, const CodeFlow& flow,
                               std::string_view scopes);
 // `secret`: empty for a public client.
-iam::ProviderQuestion code_exchange(const Endpoints& endpoints, const CodeFlow& flow,
-                                    std::string_view code, std::string_view secret);
+iam::ProviderHttpRequest code_exchange(const Endpoints& endpoints, const CodeFlow& flow,
+                                       std::string_view code, std::string_view secret);
 struct Tokens {
     std::string id;
     std::string access;  // may be empty
 };
 // Extracts the tokens from the response to code_exchange(). It does not verify them.
-iam::Outcome<Tokens> tokens_in(const iam::ProviderAnswer& answer, const CodeFlow& flow);
+iam::Outcome<Tokens> tokens_in(const iam::ProviderHttpResponse& answer, const CodeFlow& flow);
 // Checks that the token was issued to this client, in this flow.
 iam::Outcome<> check_made_for(const iam::WebToken& token, const CodeFlow& flow);
 // Keycloak puts roles only into the access token. Returns that token reduced to its role claims, if
@@ -56,7 +56,7 @@ std::optional<iam::WebToken> roles_token(std::string_view access_token,
                                          const iam::WebToken& id_token, const CodeFlow& flow);
 // Parses the response of the userinfo endpoint. Fails with SignOnRefused if it is about somebody
 // else (section 5.3.2), and with ProviderFailed if it is unusable.
-iam::Outcome<s3::SentFacts> userinfo_in(const iam::ProviderAnswer& answer,
+iam::Outcome<s3::SentFacts> userinfo_in(const iam::ProviderHttpResponse& answer,
                                         const iam::WebToken& id_token);
 // Adds the claims about the person that the token lacks.
 void add_claims(iam::WebToken* token, const s3::SentFacts& more);

@@ -14,8 +14,8 @@
 #include "access/condition_keys.h"
 #include "access/mistakes.h"
 #include "access/public.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/result.h"
 #include "s3/front/bucket_name.h"
 
@@ -31,7 +31,7 @@ constexpr std::size_t kMaxTypos = 3;
 constexpr std::string_view kS3ArnHead = "arn:aws:s3:::";
 
 // Levenshtein's distance.
-std::size_t typos_between(std::string_view a, std::string_view b) {
+std::size_t edit_distance(std::string_view a, std::string_view b) {
     std::vector<std::size_t> row(b.size() + 1);
     std::iota(row.begin(), row.end(), 0);
     for (const char letter : a) {
@@ -51,7 +51,7 @@ std::string nearest_among(std::span<const std::string_view> names, std::string_v
     std::size_t least = kMaxTypos + 1;
     for (const std::string_view name : names) {
         if (typed.size() > name.size() + kMaxTypos) continue;
-        const std::size_t typos = typos_between(typed, name);
+        const std::size_t typos = edit_distance(typed, name);
         if (typos < least) nearest = name;
         least = std::min(least, typos);
     }
@@ -78,22 +78,23 @@ std::uint32_t column_of_bad_json(std::string_view document) {
 }
 
 // kNothing, unless they are all of S3 and need the same.
-access::Needs needs_of_all_like(const Pattern& action) {
-    if (!base::lower_case(action.text()).starts_with("s3:")) return access::Needs::kNothing;
+access::ResourceType needs_of_all_like(const Pattern& action) {
+    if (!base::lower_case(action.text()).starts_with("s3:")) return access::ResourceType::kNothing;
     const access::ActionSet like = access::actions_like(action);
-    std::set<access::Needs> needs;
+    std::set<access::ResourceType> needs;
     for (std::size_t i = 0; i < access::known_actions().size(); ++i) {
         if (like[i]) needs.insert(access::known_actions()[i].needs);
     }
-    return needs.size() == 1 ? *needs.begin() : access::Needs::kNothing;
+    return needs.size() == 1 ? *needs.begin() : access::ResourceType::kNothing;
 }
 
 // False only where it is sure.
-bool can_be_about(const Pattern& resource, access::Needs needs) {
+bool can_be_about(const Pattern& resource, access::ResourceType needs) {
     const std::string_view text = resource.text();
     if (!text.starts_with(kS3ArnHead)) return true;
     const std::string_view path = text.substr(kS3ArnHead.size());
-    if (needs == access::Needs::kBucket) return !path.substr(0, path.find('$')).contains('/');
+    if (needs == access::ResourceType::kBucket)
+        return !path.substr(0, path.find('$')).contains('/');
     return path.find_first_of("/*?$") != std::string_view::npos;
 }
 
@@ -147,11 +148,12 @@ class PolicyWarnings {
                 action.line().number);
         }
         if (statement.not_action || statement.not_resource) return;
-        const access::Needs needs = needs_of_all_like(action);
+        const access::ResourceType needs = needs_of_all_like(action);
         const auto fits = [needs](const Pattern& one) { return can_be_about(one, needs); };
-        if (needs == access::Needs::kNothing || std::ranges::any_of(statement.resources, fits))
+        if (needs == access::ResourceType::kNothing ||
+            std::ranges::any_of(statement.resources, fits))
             return;
-        const bool is_of_bucket = needs == access::Needs::kBucket;
+        const bool is_of_bucket = needs == access::ResourceType::kBucket;
         add("never-matches",
             fmt::format("{} never applies here: it is about {}, so it needs a resource like {}{}.",
                         action.text(), is_of_bucket ? "a bucket" : "objects", kS3ArnHead,
@@ -203,7 +205,7 @@ class PolicyWarnings {
         }
         const auto is_open = [&statement](const access::Principal& one) {
             if (one.kind == access::Principal::Kind::kFederated)
-                return std::ranges::none_of(statement.conditions, access::chooses_people);
+                return std::ranges::none_of(statement.conditions, access::restricts_subjects);
             return one.kind == access::Principal::Kind::kEveryone && statement.conditions.empty();
         };
         if (std::ranges::none_of(statement.principals, is_open)) return;

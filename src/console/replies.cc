@@ -3,7 +3,7 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "base/encoding.h"
 
 namespace hamster::console {
@@ -50,7 +50,7 @@ s3::Reply reply_of(const iam::Fault& fault) {
     return reply;
 }
 
-s3::Reply reply_of(admin::HttpAnswer answer) {
+s3::Reply reply_of(admin::HttpResponse answer) {
     s3::Reply reply;
     reply.status = answer.status;
     reply.headers = std::move(answer.headers);
@@ -61,7 +61,7 @@ s3::Reply reply_of(admin::HttpAnswer answer) {
 
 s3::Reply text_reply(int status, std::string text) {
     return reply_of(
-        admin::HttpAnswer{.status = status, .body = std::move(text) + "\n", .headers = {}});
+        admin::HttpResponse{.status = status, .body = std::move(text) + "\n", .headers = {}});
 }
 
 s3::Reply file_reply(const WebFile& file, const s3::RequestHead& head) {
@@ -85,7 +85,7 @@ s3::Reply file_reply(const WebFile& file, const s3::RequestHead& head) {
     return reply;
 }
 
-void make_inert(s3::Reply& reply) {
+void add_security_headers(s3::Reply& reply) {
     std::erase_if(reply.headers,
                   [](const auto& header) { return header.first == "Cache-Control"; });
     confine(reply, kPolicyOfData);

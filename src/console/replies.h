@@ -16,13 +16,13 @@ namespace hamster::console {
 s3::Reply json_reply(std::string json, int status = 200);
 // {"error": CODE, "message": TEXT}
 s3::Reply reply_of(const iam::Fault& fault);
-s3::Reply reply_of(admin::HttpAnswer answer);
+s3::Reply reply_of(admin::HttpResponse answer);
 s3::Reply text_reply(int status, std::string text);
 s3::Reply file_reply(const WebFile& file, const s3::RequestHead& head);
 
 // Adds the security headers for every response that is not a file of the page. A browser then runs
 // nothing in it, does not cache it, and gives it to no page of another origin.
-void make_inert(s3::Reply& reply);
+void add_security_headers(s3::Reply& reply);
 
 // The value of Content-Disposition for a download under this name.
 std::string attachment(std::string_view file_name);

@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "console/replies.h"
 #include "s3/front/bucket_name.h"
 
@@ -63,13 +63,13 @@ s3::S3Result<s3::Address> take_address(s3::RequestHead& head) {
     return address;
 }
 
-void keep_quiet(s3::Reply& reply, const s3::RequestHead& head) {
+void mask_expected_errors(s3::Reply& reply, const s3::RequestHead& head) {
     if (!head.header("x-hamster-quiet") || (reply.status != 404 && reply.status != 412)) return;
-    reply.looks_good = true;
+    reply.sends_status_200 = true;
     reply.header("x-hamster-status", std::to_string(reply.status));
 }
 
-void disarm(s3::Reply& reply, std::string_view key) {
+void sanitize_object_reply(s3::Reply& reply, std::string_view key) {
     std::string type;
     for (auto& [name, value] : reply.headers) {
         const std::string lower = base::lower_case(name);

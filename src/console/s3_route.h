@@ -16,11 +16,11 @@ s3::S3Result<s3::Address> take_address(s3::RequestHead& head);
 
 // Makes a response of GetObject or HeadObject safe for a browser: the content can only be saved,
 // shown as an image or played. The object's stored headers get the prefix x-hamster-.
-void disarm(s3::Reply& reply, std::string_view key);
+void sanitize_object_reply(s3::Reply& reply, std::string_view key);
 
 // Browsers log every 404 and 412 as an error, but for the page they are ordinary results: a setting
 // is absent, or a name is taken. If the request has X-Hamster-Quiet, they are sent as 200, with the
 // real status in x-hamster-status.
-void keep_quiet(s3::Reply& reply, const s3::RequestHead& head);
+void mask_expected_errors(s3::Reply& reply, const s3::RequestHead& head);
 
 }  // namespace hamster::console

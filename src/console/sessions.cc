@@ -7,8 +7,8 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "console/call.h"
 #include "console/tracing.h"
 #include "crypto/digest.h"

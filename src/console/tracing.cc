@@ -2,7 +2,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "admin/ops/live/trace.h"
 #include "s3/trace/entry.h"
 
@@ -30,7 +30,7 @@ void trace_wrong_pair(const Call& call, const s3::S3Error& error) {
                                              : s3::reason_saying("The secret key is wrong."));
 }
 
-void trace_answer(const Call& call, std::string_view operation, const admin::HttpAnswer& answer) {
+void trace_answer(const Call& call, std::string_view operation, const admin::HttpResponse& answer) {
     s3::TraceEntry* const entry = call.visit->traced();
     if (entry == nullptr) return;
     if (answer.status == 200) {

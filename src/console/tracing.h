@@ -17,6 +17,6 @@ void trace_fault(const Call& call, const iam::Fault& fault);
 // `error`: of Authenticator::verify_secret().
 void trace_wrong_pair(const Call& call, const s3::S3Error& error);
 // `operation`: the name of an admin operation.
-void trace_answer(const Call& call, std::string_view operation, const admin::HttpAnswer& answer);
+void trace_answer(const Call& call, std::string_view operation, const admin::HttpResponse& answer);
 
 }  // namespace hamster::console

@@ -11,7 +11,7 @@ hamster_room(crypto
     SOURCES body_cipher.cc body_key.cc certificate.cc certificate_identity.cc certificate_issue.cc
             certificate_pem.cc crc.cc crc_fold.cc digest.cc gcm.cc hmac.cc
             join_token.cc key.cc key_wrapper.cc lanes.cc random.cc seal.cc secret_ring.cc
-            password_box.cc signature.cc stretch.cc web_signature.cc xxhash_state.cc ${crypto_kernels}
+            password_box.cc signature.cc pbkdf2.cc jwt_signature.cc xxhash_state.cc ${crypto_kernels}
     DEPS hamster_runtime ext_openssl)
 hamster_test(crypto
     SOURCES body_cipher_test.cc body_key_test.cc certificate_test.cc

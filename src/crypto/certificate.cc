@@ -28,7 +28,7 @@ constexpr std::size_t kPublicKeySize = 32;
 template <class Ptr, auto kRead, auto kWrite>
 Ptr parse_exactly(Bytes der) {
     if (der.empty() || der.size() > kMaxCertificate) return nullptr;
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const unsigned char* at = raw(der);
     Ptr parsed(kRead(nullptr, &at, static_cast<long>(der.size())));
     if (parsed == nullptr || at != raw(der) + der.size()) return nullptr;
@@ -125,7 +125,7 @@ Fingerprint Certificate::fingerprint() const {
 bool Certificate::is_of(const SigningKey& key) const {
     const X509Ptr parsed = parse_certificate(base::as_bytes(der_));
     HAMSTER_ASSERT(parsed != nullptr, der_.size());
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const EVP_PKEY* certified = X509_get0_pubkey(parsed.get());
     return is_ed25519(certified) && public_key_of(certified) == key.public_key();
 }
@@ -156,7 +156,7 @@ Result<SigningRequest> SigningRequest::from_pem(std::string_view pem) {
 }
 
 std::string SigningRequest::public_key() const {
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const RequestPtr request = parse_request(base::as_bytes(der_));
     HAMSTER_ASSERT(request != nullptr, der_.size());
     EVP_PKEY* key = X509_REQ_get0_pubkey(request.get());

@@ -147,9 +147,9 @@ struct Identity {
 
 // The identity and the validity period from a certificate whose issuer has been verified. They
 // never change, so they can be cached.
-class Vouched {
+class VerifiedCertificate {
   public:
-    Vouched(Identity identity, std::int64_t first, std::int64_t last)
+    VerifiedCertificate(Identity identity, std::int64_t first, std::int64_t last)
         : identity_(identity), first_(first), last_(last) {}
     // Returns the identity, or kDenied if the certificate has expired. The start of the validity
     // period is not checked: a node that was offline knows only the time of its last log entry, and
@@ -168,7 +168,7 @@ class Vouched {
     std::int64_t last_;
 };
 // Like identity_of(), but does not check the expiry.
-Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate);
+Result<VerifiedCertificate> verify_issued_by(const ClusterCa& ca, const Certificate& certificate);
 
 // Returns the expiry of the CA's own certificate in ms since 1970, or 0 if it is malformed or
 // earlier.

@@ -178,7 +178,7 @@ std::string date(std::int64_t second) {
 
 }  // namespace
 
-Result<Identity> Vouched::at(std::uint64_t now_ms) const {
+Result<Identity> VerifiedCertificate::at(std::uint64_t now_ms) const {
     const auto now = static_cast<std::int64_t>(now_ms / 1000);
     if (now > last_) {
         return fail(Code::kDenied, "the certificate expired on " + date(last_) +
@@ -188,7 +188,7 @@ Result<Identity> Vouched::at(std::uint64_t now_ms) const {
 }
 
 Result<ClusterCa> ClusterCa::from(Certificate certificate) {
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const X509Ptr parsed = parse_certificate(base::as_bytes(certificate.der()));
     HAMSTER_ASSERT(parsed != nullptr, certificate.der().size());
     std::string_view fault = fault_of_ca(parsed.get());
@@ -201,8 +201,8 @@ Result<ClusterCa> ClusterCa::from(Certificate certificate) {
     return ClusterCa(std::move(certificate), *cluster);
 }
 
-Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate) {
-    const ErrorsDropped guard;
+Result<VerifiedCertificate> verify_issued_by(const ClusterCa& ca, const Certificate& certificate) {
+    const OpenSslErrorScope guard;
     const X509Ptr subject = parse_certificate(base::as_bytes(certificate.der()));
     const X509Ptr issuer = parse_certificate(base::as_bytes(ca.certificate().der()));
     HAMSTER_ASSERT(subject != nullptr && issuer != nullptr);
@@ -214,11 +214,11 @@ Result<Vouched> vouched_by(const ClusterCa& ca, const Certificate& certificate) 
     const auto first = seconds_of(X509_get0_notBefore(subject.get()));
     const auto last = seconds_of(X509_get0_notAfter(subject.get()));
     if (!first || !last) return fail(Code::kDenied, "the certificate's times are malformed");
-    return Vouched(identity, *first, *last);
+    return VerifiedCertificate(identity, *first, *last);
 }
 
 std::uint64_t end_ms_of(const ClusterCa& ca) {
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const X509Ptr parsed = parse_certificate(base::as_bytes(ca.certificate().der()));
     HAMSTER_ASSERT(parsed != nullptr);
     const auto last = seconds_of(X509_get0_notAfter(parsed.get()));
@@ -227,7 +227,7 @@ std::uint64_t end_ms_of(const ClusterCa& ca) {
 
 Result<Identity> identity_of(const Certificate& certificate, const ClusterCa& ca,
                              std::uint64_t now_ms) {
-    TRY_ASSIGN(const Vouched vouched, vouched_by(ca, certificate));
+    TRY_ASSIGN(const VerifiedCertificate vouched, verify_issued_by(ca, certificate));
     return vouched.at(now_ms);
 }
 

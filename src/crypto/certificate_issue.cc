@@ -109,7 +109,7 @@ Result<Issuer> Issuer::from(ClusterCa ca, SigningKey key) {
 Result<Certificate> Issuer::issue(KeySource* random, const SigningRequest& request, NodeId node,
                                   std::uint64_t now_ms) const {
     HAMSTER_ASSERT(!node.is_zero());
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const RequestPtr asked = parse_request(base::as_bytes(request.der()));
     HAMSTER_ASSERT(asked != nullptr, request.der().size());
     EVP_PKEY* node_key = X509_REQ_get0_pubkey(asked.get());

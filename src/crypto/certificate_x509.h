@@ -31,12 +31,12 @@ using KeyPtr = std::unique_ptr<EVP_PKEY, FreeX509>;
 
 // Removes the errors that OpenSSL queues on this thread during the object's lifetime. A leftover
 // error would be attributed to whichever TLS connection runs next.
-class ErrorsDropped {
+class OpenSslErrorScope {
   public:
-    ErrorsDropped() { ERR_set_mark(); }
-    ~ErrorsDropped() { ERR_pop_to_mark(); }
-    ErrorsDropped(const ErrorsDropped&) = delete;
-    ErrorsDropped& operator=(const ErrorsDropped&) = delete;
+    OpenSslErrorScope() { ERR_set_mark(); }
+    ~OpenSslErrorScope() { ERR_pop_to_mark(); }
+    OpenSslErrorScope(const OpenSslErrorScope&) = delete;
+    OpenSslErrorScope& operator=(const OpenSslErrorScope&) = delete;
 };
 
 inline const unsigned char* raw(Bytes bytes) {

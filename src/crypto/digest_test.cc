@@ -6,7 +6,7 @@
 
 #include "base/encoding.h"
 #include "base/testing/property.h"
-#include "crypto/stretch.h"
+#include "crypto/pbkdf2.h"
 
 namespace hamster::crypto {
 namespace {
@@ -32,7 +32,7 @@ TEST(Digest, Rfc1321Md5) {
 
 TEST(Stretch, KnownAnswers) {
     const auto stretched = [](std::uint32_t rounds) {
-        const Key256 key = stretch(as_bytes("password"), as_bytes("salt"), rounds);
+        const Key256 key = pbkdf2_sha256(as_bytes("password"), as_bytes("salt"), rounds);
         return base::hex_encode(key.bytes());
     };
     EXPECT_EQ(stretched(1), "120fb6cffcf8b32c43e7225256c4f837a86548c92ccc35480805987cb70be17b");

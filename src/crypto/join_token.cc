@@ -138,7 +138,7 @@ std::uint32_t checksum_of(std::string_view bytes) { return crc32c(0, base::as_by
 
 }  // namespace
 
-Result<JoinToken> mint(KeySource* random, TokenTerms terms) {
+Result<JoinToken> mint(KeySource* random, TokenClaims terms) {
     HAMSTER_ASSERT(!terms.cluster.is_zero());
     TRY(check_addresses(terms.addresses));
     JoinToken token;
@@ -149,7 +149,7 @@ Result<JoinToken> mint(KeySource* random, TokenTerms terms) {
 }
 
 std::string encode(const JoinToken& token) {
-    const TokenTerms& terms = token.terms;
+    const TokenClaims& terms = token.terms;
     HAMSTER_ASSERT(check_addresses(terms.addresses).has_value(), terms.addresses.size());
     std::string bytes;
     bytes.reserve(kLongest);  // so that no copy of the secret is left behind

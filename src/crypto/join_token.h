@@ -33,12 +33,12 @@ inline constexpr std::size_t kMaxTokenAddress = 255;
 inline constexpr std::size_t kMaxTokenText = 4096;
 
 // The contents that the issuer of a token chooses.
-struct TokenTerms {
+struct TokenClaims {
     ClusterId cluster;
     Fingerprint ca;
     std::uint64_t expires_ms = 0;        // since 1970, by the cluster's clock
     std::vector<std::string> addresses;  // host:port of members
-    bool operator==(const TokenTerms&) const = default;
+    bool operator==(const TokenClaims&) const = default;
 };
 
 // What the new node presents to the cluster, over a connection that is authenticated by the pinned
@@ -51,7 +51,7 @@ struct TokenProof {
 
 struct JoinToken {
     TokenProof proof;
-    TokenTerms terms;
+    TokenClaims terms;
     bool operator==(const JoinToken&) const = default;
 };
 
@@ -66,7 +66,7 @@ struct StoredToken {
 
 // Creates a token with a random id and secret. Fails with kInvalid if there is no address, too
 // many, or one that is not host:port or exceeds kMaxTokenAddress bytes.
-Result<JoinToken> mint(KeySource* random, TokenTerms terms);
+Result<JoinToken> mint(KeySource* random, TokenClaims terms);
 
 // One word of printable ASCII without quotes or blanks: a secret until it is used or expires.
 std::string encode(const JoinToken& token);

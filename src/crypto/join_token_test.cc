@@ -15,8 +15,8 @@ namespace {
 using base::as_bytes;
 using testing::HasSubstr;
 
-TokenTerms golden_terms() {
-    TokenTerms terms;
+TokenClaims golden_terms() {
+    TokenClaims terms;
     terms.cluster.raw.fill(std::byte{0xC1});
     terms.ca.raw.fill(std::byte{0xCA});
     terms.expires_ms = 1'800'000'000'000;
@@ -136,7 +136,7 @@ TEST(JoinToken, BoundsInsideAreChecked) {
 
 TEST(JoinToken, TheLongestFits) {
     CountingKeySource random;
-    TokenTerms terms = golden_terms();
+    TokenClaims terms = golden_terms();
     const std::string label = std::string(62, 'a') + ".";
     const std::string longest = label + label + label + std::string(60, 'b') + ":65535";
     ASSERT_EQ(longest.size(), kMaxTokenAddress);
@@ -153,7 +153,7 @@ TEST(JoinToken, TheLongestFits) {
 
 TEST(JoinToken, MintRefusesWhatIsNoAddress) {
     CountingKeySource random;
-    TokenTerms terms = golden_terms();
+    TokenClaims terms = golden_terms();
     for (const std::string_view good :
          {"1.2.3.4:1", "255.255.255.255:65535", "[::1]:7946", "n1.example.com:80"}) {
         terms.addresses = {std::string(good)};

@@ -87,9 +87,9 @@ Task<Result<std::string>> wrap_and_verify(KeyWrapper* wrapper, runtime::World* w
 
 Result<Key256> parse_key_text(std::string_view text) {
     if (const auto raw = Key256::from_bytes(base::as_bytes(text))) return *raw;
-    auto plain = base::plain_text(text);
+    auto plain = base::normalize_text(text);
     if (plain) {
-        const auto key = decode_key(base::without_blanks(*plain));
+        const auto key = decode_key(base::trim_whitespace(*plain));
         OPENSSL_cleanse(plain->data(), plain->size());
         if (key) return *key;
     }

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/testing/counting_key_source.h"
 
 namespace hamster::crypto {

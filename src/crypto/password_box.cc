@@ -12,13 +12,13 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "crypto/stretch.h"
+#include "crypto/pbkdf2.h"
 
 namespace hamster::crypto {
 
 namespace {
 
-constexpr std::size_t kBoxNonceAt = BoxRecipe::kSaltBytes + 1;
+constexpr std::size_t kBoxNonceAt = BoxKdfParams::kSaltBytes + 1;
 constexpr std::size_t kBoxNonceBytes = 8;
 constexpr std::size_t kBoxHeadBytes = kBoxNonceAt + kBoxNonceBytes;
 constexpr std::size_t kBoxPieceBytes = 16 * 1024;
@@ -87,7 +87,7 @@ class BoxPieces {
         std::string nonce = nonce_;
         for (unsigned shift = 0; shift < 32; shift += 8)
             nonce += static_cast<char>(count_ >> shift);
-        const bool is_chacha = key_->recipe.method == BoxRecipe::Method::kArgonChaCha;
+        const bool is_chacha = key_->recipe.method == BoxKdfParams::Method::kArgonChaCha;
         const int begun = EVP_CipherInit_ex(
             context_.get(), is_chacha ? EVP_chacha20_poly1305() : EVP_aes_256_gcm(), nullptr,
             reinterpret_cast<const unsigned char*>(key_->key.raw.data()),
@@ -129,20 +129,22 @@ class BoxPieces {
 
 }  // namespace
 
-BoxRecipe new_box_recipe(KeySource* random) { return {random_text(random, BoxRecipe::kSaltBytes)}; }
-
-std::optional<BoxRecipe> recipe_of_box(std::string_view box) {
-    if (box.size() < kBoxHeadBytes + kBoxTagBytes) return std::nullopt;
-    const auto method = static_cast<BoxRecipe::Method>(box[BoxRecipe::kSaltBytes]);
-    if (method > BoxRecipe::Method::kPbkdfAes) return std::nullopt;
-    return BoxRecipe{std::string(box.substr(0, BoxRecipe::kSaltBytes)), method};
+BoxKdfParams new_box_kdf_params(KeySource* random) {
+    return {random_text(random, BoxKdfParams::kSaltBytes)};
 }
 
-std::optional<BoxKey> derive_box_key(std::string_view password, BoxRecipe recipe) {
+std::optional<BoxKdfParams> kdf_params_of_box(std::string_view box) {
+    if (box.size() < kBoxHeadBytes + kBoxTagBytes) return std::nullopt;
+    const auto method = static_cast<BoxKdfParams::Method>(box[BoxKdfParams::kSaltBytes]);
+    if (method > BoxKdfParams::Method::kPbkdfAes) return std::nullopt;
+    return BoxKdfParams{std::string(box.substr(0, BoxKdfParams::kSaltBytes)), method};
+}
+
+std::optional<BoxKey> derive_box_key(std::string_view password, BoxKdfParams recipe) {
     BoxKey made{std::move(recipe)};
-    if (made.recipe.method == BoxRecipe::Method::kPbkdfAes) {
-        made.key =
-            stretch(base::as_bytes(password), base::as_bytes(made.recipe.salt), kBoxPbkdfRounds);
+    if (made.recipe.method == BoxKdfParams::Method::kPbkdfAes) {
+        made.key = pbkdf2_sha256(base::as_bytes(password), base::as_bytes(made.recipe.salt),
+                                 kBoxPbkdfRounds);
     } else if (!argon2id(std::string(password), made.recipe.salt, &made.key)) {
         return std::nullopt;
     }
@@ -162,7 +164,7 @@ std::string seal_box(const BoxKey& key, KeySource* random, std::string_view text
 }
 
 std::optional<std::string> open_box(const BoxKey& key, std::string_view box) {
-    if (!recipe_of_box(box)) return std::nullopt;
+    if (!kdf_params_of_box(box)) return std::nullopt;
     BoxPieces pieces(&key, box.substr(kBoxNonceAt, kBoxNonceBytes));
     box.remove_prefix(kBoxHeadBytes);
     std::string text;

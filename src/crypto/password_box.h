@@ -15,7 +15,7 @@
 namespace hamster::crypto {
 
 // The salt and the algorithms with which a key is derived from the password, and used.
-struct BoxRecipe {
+struct BoxKdfParams {
     static constexpr std::size_t kSaltBytes = 32;
     enum class Method : std::uint8_t { kArgonAes = 0, kArgonChaCha = 1, kPbkdfAes = 2 };
     std::string salt = {};
@@ -23,17 +23,17 @@ struct BoxRecipe {
 };
 
 struct BoxKey {
-    BoxRecipe recipe = {};
+    BoxKdfParams recipe = {};
     Key256 key = {};
 };
 
-BoxRecipe new_box_recipe(KeySource* random);
+BoxKdfParams new_box_kdf_params(KeySource* random);
 // Reads the parameters from a message. Returns nullopt if it is too short, or names an unknown
 // method.
-std::optional<BoxRecipe> recipe_of_box(std::string_view box);
+std::optional<BoxKdfParams> kdf_params_of_box(std::string_view box);
 // Takes 64 MiB and about 0.1 s, so do not call it on an event loop. Returns nullopt if that much
 // memory is not available.
-std::optional<BoxKey> derive_box_key(std::string_view password, BoxRecipe recipe);
+std::optional<BoxKey> derive_box_key(std::string_view password, BoxKdfParams recipe);
 
 std::string seal_box(const BoxKey& key, KeySource* random, std::string_view text);
 // Returns nullopt if the message was encrypted with another key, modified or truncated.

@@ -9,13 +9,13 @@
 
 namespace hamster::crypto {
 
-std::string mark_of(const Key256& secret) {
+std::string secret_fingerprint(const Key256& secret) {
     constexpr std::string_view kText = "mark of a cluster secret";
-    return hmac_sha256(secret.bytes(), base::as_bytes(kText)).substr(0, kSecretMarkBytes);
+    return hmac_sha256(secret.bytes(), base::as_bytes(kText)).substr(0, kSecretFingerprintBytes);
 }
 
 SecretRing::SecretRing(const Key256& present)
-    : keys_(std::make_shared<const Keys>(Keys{{{mark_of(present), present}}, 0})) {}
+    : keys_(std::make_shared<const Keys>(Keys{{{secret_fingerprint(present), present}}, 0})) {}
 
 std::shared_ptr<const SecretRing::Keys> SecretRing::keys() const {
     const std::lock_guard lock(mutex_);
@@ -54,7 +54,7 @@ std::optional<Key256> SecretRing::find(std::string_view mark) const {
 }
 
 void SecretRing::add(const Key256& secret) {
-    std::string mark = mark_of(secret);
+    std::string mark = secret_fingerprint(secret);
     const std::lock_guard lock(mutex_);
     if (std::ranges::find(keys_->kept, mark, &Kept::mark) != keys_->kept.end()) return;
     Keys next = *keys_;

@@ -21,10 +21,10 @@ namespace hamster::crypto {
 
 using base::Bytes;
 
-inline constexpr std::size_t kSecretMarkBytes = 16;
+inline constexpr std::size_t kSecretFingerprintBytes = 16;
 // Returns a fingerprint that identifies a secret and reveals nothing else about it, so it may be
 // stored in the metadata.
-std::string mark_of(const Key256& secret);
+std::string secret_fingerprint(const Key256& secret);
 
 class SecretRing {
   public:

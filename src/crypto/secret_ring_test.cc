@@ -22,7 +22,7 @@ TEST_F(Secrets, SealUnderThePresentOneAndOpenUnderAll) {
     ring_.add(second_);
     const std::string between = seal();
     EXPECT_EQ(ring_.present(), first_);
-    ASSERT_TRUE(ring_.use(mark_of(second_), 1));
+    ASSERT_TRUE(ring_.use(secret_fingerprint(second_), 1));
     EXPECT_EQ(ring_.present(), second_);
     const auto late = ring_.seal(&keys_, base::as_bytes("text"), {});
     EXPECT_EQ(late.secret, 1U);
@@ -31,22 +31,22 @@ TEST_F(Secrets, SealUnderThePresentOneAndOpenUnderAll) {
     EXPECT_TRUE(opens(SecretRing(first_), between));
     EXPECT_FALSE(opens(SecretRing(first_), late.bytes));
     EXPECT_FALSE(opens(SecretRing(second_), early));
-    ASSERT_TRUE(ring_.use(mark_of(first_), 2));  // whoever went back to older metadata
+    ASSERT_TRUE(ring_.use(secret_fingerprint(first_), 2));  // whoever went back to older metadata
     EXPECT_EQ(ring_.present(), first_);
     EXPECT_EQ(ring_.all().size(), 2U);
 }
 
 TEST_F(Secrets, AreKnownByTheirMarks) {
-    EXPECT_EQ(mark_of(first_).size(), kSecretMarkBytes);
-    EXPECT_NE(mark_of(first_), mark_of(second_));
-    EXPECT_EQ(ring_.find(mark_of(first_)), first_);
-    EXPECT_FALSE(ring_.find(mark_of(second_)));
-    EXPECT_FALSE(ring_.use(mark_of(second_), 1));
+    EXPECT_EQ(secret_fingerprint(first_).size(), kSecretFingerprintBytes);
+    EXPECT_NE(secret_fingerprint(first_), secret_fingerprint(second_));
+    EXPECT_EQ(ring_.find(secret_fingerprint(first_)), first_);
+    EXPECT_FALSE(ring_.find(secret_fingerprint(second_)));
+    EXPECT_FALSE(ring_.use(secret_fingerprint(second_), 1));
     EXPECT_EQ(ring_.present(), first_);
     ring_.add(second_);
     ring_.add(second_);
     EXPECT_EQ(ring_.all().size(), 2U);
-    EXPECT_EQ(ring_.find(mark_of(second_)), second_);
+    EXPECT_EQ(ring_.find(secret_fingerprint(second_)), second_);
 }
 
 }  // namespace

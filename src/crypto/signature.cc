@@ -31,7 +31,7 @@ std::string signature_of(const SigningKey& key, Bytes message) {
 }
 
 bool is_signed_by(Bytes public_key, Bytes message, Bytes signature) {
-    const ErrorsDropped guard;
+    const OpenSslErrorScope guard;
     const KeyPtr key(
         EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, raw(public_key), public_key.size()));
     const SignatureContext context = new_signature_context();

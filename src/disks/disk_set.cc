@@ -5,11 +5,11 @@
 
 #include "base/log.h"
 #include "disks/mirror/mirror_scrub.h"
-#include "disks/set/former.h"
-#include "disks/set/intake.h"
-#include "disks/set/keeper.h"
+#include "disks/set/enrollment.h"
+#include "disks/set/former_disks.h"
+#include "disks/set/label_renewal.h"
+#include "disks/set/mirror_maintainer.h"
 #include "disks/set/read_only.h"
-#include "disks/set/renewal.h"
 #include "disks/set/start.h"
 #include "proto/cluster.pb.h"
 
@@ -35,16 +35,16 @@ class DiskSetImpl final : public DiskSet {
 
     runtime::World* world() override { return &world_; }
     void set_node(base::NodeId node) override { set_.node = node; }
-    [[nodiscard]] bool has_labels() const override { return set_.ledger.has_labels(); }
+    [[nodiscard]] bool has_labels() const override { return set_.quorum.has_labels(); }
     [[nodiscard]] std::vector<Member> members() const override;
     [[nodiscard]] std::vector<UnusedPath> unused_paths() const override;
     [[nodiscard]] std::shared_ptr<runtime::Drive> fast_drive() const override {
         return set_.fast ? set_.fast->drive : nullptr;
     }
     [[nodiscard]] proto::MirrorHealth health(bool can_rebuild_store) const override;
-    [[nodiscard]] std::uint64_t room_for_metadata(base::DiskId disk) const override;
+    [[nodiscard]] std::uint64_t space_for_metadata(base::DiskId disk) const override;
     [[nodiscard]] std::uint64_t checkpoint_bytes() const override {
-        return keeper_.checkpoint_bytes();
+        return maintainer_.checkpoint_bytes();
     }
 
     Task<Result<Member>> add(NewDisk disk) override;
@@ -70,10 +70,10 @@ class DiskSetImpl final : public DiskSet {
         co_return co_await find_read_only(&set_, *entry);
     }
 
-    void want_mirrors(std::uint32_t count) override { keeper_.want_mirrors(count); }
+    void want_mirrors(std::uint32_t count) override { maintainer_.want_mirrors(count); }
     void avoid(std::vector<base::DiskId> disks) override;
-    Task<void> tend() override;
-    Task<void> remember_essentials() override { return scrub_.remember_essentials(); }
+    Task<void> maintain() override;
+    Task<void> cache_essential_files() override { return scrub_.cache_essential_files(); }
     Task<Result<ScrubFindings>> scrub() override;
     std::string take_unreadable_checkpoint() override {
         return set_.resync.take_unreadable_checkpoint();
@@ -82,17 +82,17 @@ class DiskSetImpl final : public DiskSet {
     [[nodiscard]] bool must_reopen() const override;
     Task<Result<void>> reopen() override;
     [[nodiscard]] bool may_be_stale() const override { return record().may_be_stale(); }
-    Task<Result<void>> forget_staleness() override;
+    Task<Result<void>> clear_stale_flag() override;
 
   private:
-    [[nodiscard]] const SetRecord& record() const { return set_.ledger.record(); }
+    [[nodiscard]] const SetRecord& record() const { return set_.quorum.record(); }
     [[nodiscard]] Member member_of(const Entry& entry) const;
     [[nodiscard]] Result<Member> member_with(std::string_view key) const;
     Task<Result<void>> place_store();
 
-    SetParts set_;
-    Keeper keeper_{&set_};
-    MirrorScrub scrub_{&set_.ledger, &set_.fan, &set_.resync};
+    SetState set_;
+    MirrorMaintainer maintainer_{&set_};
+    MirrorScrub scrub_{&set_.quorum, &set_.fan, &set_.resync};
     runtime::World world_;
     runtime::Semaphore keeping_{1};  // before the other one, where both are needed
     runtime::Semaphore admitting_{1};
@@ -113,7 +113,7 @@ Task<Result<void>> DiskSetImpl::start() {
         if (!set_.fast && record().store_key() == record().set_id())
             done = co_await set_.resync.scrub();
         // A new store has its mirrors before its first file.
-        if (done && set_.node.is_zero()) (void)co_await keeper_.arrange_mirrors(nullptr);
+        if (done && set_.node.is_zero()) (void)co_await maintainer_.arrange_mirrors(nullptr);
         if (done) done = co_await place_store();
     }
     set_.is_starting = false;
@@ -122,7 +122,7 @@ Task<Result<void>> DiskSetImpl::start() {
 
 // A fast directory that has failed is not tried again: each failure pauses the node.
 Task<Result<void>> DiskSetImpl::place_store() {
-    auto placed = co_await keeper_.place_store();
+    auto placed = co_await maintainer_.place_store();
     if (set_.fast && !set_.fast->works()) {
         set_.fast_trouble = set_.fast->drive->why_cut_off() + ". The next start tries it again";
         set_.fast.reset();
@@ -144,17 +144,17 @@ Member DiskSetImpl::member_of(const Entry& entry) const {
     member.replaces = base::DiskId::from_bytes(entry.replaces()).value_or(base::DiskId{});
     member.is_new = entry.is_new();
     member.is_unnamed = !std::ranges::contains(set_.options.paths, entry.path());
-    const SeatPtr seat = set_.ledger.seat_with(entry.key());
+    const AttachedDiskPtr attached_disk = set_.quorum.attached_disk_with(entry.key());
     const auto absence = set_.absences.find(entry.key());
-    if (seat && seat->works()) {
-        member.drive = seat->drive;
-        member.device = seat->drive->device();
-        member.is_mirror =
-            seat->role == Role::kMirror && std::ranges::contains(record().mirrors(), seat->number);
-        member.has_store = seat == set_.disk.store();
-    } else if (seat) {
-        member.why_out = seat->drive->why_cut_off();
-        member.may_be_read_only = seat->has_failed_to_write;
+    if (attached_disk && attached_disk->works()) {
+        member.drive = attached_disk->drive;
+        member.device = attached_disk->drive->device();
+        member.is_mirror = attached_disk->role == Role::kMirror &&
+                           std::ranges::contains(record().mirrors(), attached_disk->number);
+        member.has_store = attached_disk == set_.disk.store();
+    } else if (attached_disk) {
+        member.why_out = attached_disk->drive->why_cut_off();
+        member.may_be_read_only = attached_disk->has_failed_to_write;
     } else if (absence != set_.absences.end()) {
         member.why_out = absence->second.why;
         member.is_missing = absence->second.is_missing;
@@ -186,31 +186,32 @@ std::vector<UnusedPath> DiskSetImpl::unused_paths() const {
 }
 
 proto::MirrorHealth DiskSetImpl::health(bool can_rebuild_store) const {
-    const Seats seats = set_.ledger.seats();
-    Seats mirrors = set_.ledger.seats(Role::kMirror);
-    std::erase_if(mirrors, [this](const SeatPtr& seat) {
-        return !std::ranges::contains(record().mirrors(), seat->number);
+    const AttachedDisks attached_disks = set_.quorum.attached_disks();
+    AttachedDisks mirrors = set_.quorum.attached_disks(Role::kMirror);
+    std::erase_if(mirrors, [this](const AttachedDiskPtr& attached_disk) {
+        return !std::ranges::contains(record().mirrors(), attached_disk->number);
     });
     proto::MirrorHealth out;
     out.set_wants_own_devices(!record().allows_same_device());
-    out.set_wanted(std::min(keeper_.wanted(), static_cast<std::uint32_t>(record().disks_size())));
+    out.set_wanted(
+        std::min(maintainer_.wanted(), static_cast<std::uint32_t>(record().disks_size())));
     out.set_current(static_cast<std::uint32_t>(mirrors.size()));
     if (can_rebuild_store && !mirrors.empty())
         out.set_survives(static_cast<std::uint32_t>(by_device(mirrors).size() - 1));
-    out.set_starts_without(std::min(out.survives(), devices_to_spare(record(), seats)));
+    out.set_starts_without(std::min(out.survives(), devices_to_spare(record(), attached_disks)));
     out.set_fast_dir(set_.options.fast_dir);
     out.set_fast_dir_trouble(set_.fast ? set_.fast->drive->why_cut_off() : set_.fast_trouble);
     if (set_.fast && set_.fast->works() && set_.fast != set_.disk.store()) {
         out.set_fast_dir_trouble(
             "it was too full for the metadata store. Make room, and start the node again");
     }
-    if (const auto& failure = set_.ledger.failure()) {
+    if (const auto& failure = set_.quorum.failure()) {
         out.set_trouble(failure->context);
     } else if (out.current() < out.wanted()) {
-        if (seats.size() < out.wanted()) out.set_trouble("too few disks work");
-        for (const SeatPtr& seat : seats) {
-            if (seat->role == Role::kMirror || seat->trouble.empty()) continue;
-            out.set_trouble(seat->drive->path() + ": " + seat->trouble);
+        if (attached_disks.size() < out.wanted()) out.set_trouble("too few disks work");
+        for (const AttachedDiskPtr& attached_disk : attached_disks) {
+            if (attached_disk->role == Role::kMirror || attached_disk->trouble.empty()) continue;
+            out.set_trouble(attached_disk->drive->path() + ": " + attached_disk->trouble);
         }
     } else if (!can_rebuild_store && has_labels()) {
         out.set_trouble(
@@ -219,11 +220,11 @@ proto::MirrorHealth DiskSetImpl::health(bool can_rebuild_store) const {
     return out;
 }
 
-std::uint64_t DiskSetImpl::room_for_metadata(base::DiskId disk) const {
+std::uint64_t DiskSetImpl::space_for_metadata(base::DiskId disk) const {
     const Entry* const entry = set_.entry_of(disk);
     if (entry == nullptr) return 0;
     const Member member = member_of(*entry);
-    return room_for_roles(checkpoint_bytes(), member.is_mirror, member.has_store);
+    return space_for_roles(checkpoint_bytes(), member.is_mirror, member.has_store);
 }
 
 Task<Result<Member>> DiskSetImpl::add(NewDisk disk) {
@@ -240,19 +241,19 @@ Task<Result<void>> DiskSetImpl::note_ready(std::vector<base::DiskId> disks) {
                std::ranges::contains(disks, set_.id_of(entry.number(), entry.key()));
     };
     if (std::ranges::none_of(record().disks(), is_meant)) co_return Result<void>{};
-    Ledger::Change how = [&is_meant](SetRecord* next) {
+    DiskQuorum::Change how = [&is_meant](SetRecord* next) {
         for (Entry& entry : *next->mutable_disks()) {
             if (is_meant(entry)) entry.set_is_new(false);
         }
     };
-    co_return co_await set_.ledger.change(std::move(how));
+    co_return co_await set_.quorum.change(std::move(how));
 }
 
 Task<Result<void>> DiskSetImpl::remove(base::DiskId disk) {
     co_await keeping_.acquire(1);
     co_await admitting_.acquire(1);
     Result<void> done;
-    if (const Entry* const entry = set_.entry_of(disk)) done = co_await keeper_.remove(*entry);
+    if (const Entry* const entry = set_.entry_of(disk)) done = co_await maintainer_.remove(*entry);
     admitting_.release(1);
     keeping_.release(1);
     co_return done;
@@ -261,15 +262,15 @@ Task<Result<void>> DiskSetImpl::remove(base::DiskId disk) {
 void DiskSetImpl::take_out(base::DiskId disk, std::string why) {
     const Entry* const entry = set_.entry_of(disk);
     if (entry == nullptr || !has_labels()) return;
-    const SeatPtr seat = set_.ledger.seat_with(entry->key());
-    if (!seat) return;
-    const bool may_hang =
-        !seat->works() || seat->drive->stuck_for() >= set_.options.hang_limit / 10;
-    if (seat->works()) seat->drive->cut_off(std::move(why));
+    const AttachedDiskPtr attached_disk = set_.quorum.attached_disk_with(entry->key());
+    if (!attached_disk) return;
+    const bool may_hang = !attached_disk->works() ||
+                          attached_disk->drive->stuck_for() >= set_.options.hang_limit / 10;
+    if (attached_disk->works()) attached_disk->drive->cut_off(std::move(why));
     // Its file system can be unmounted only when nothing is open there.
-    set_.absences[seat->key] = {seat->drive->why_cut_off(), false,
-                                may_hang && !seat->has_failed_to_write};
-    set_.ledger.unseat(seat->key);
+    set_.absences[attached_disk->key] = {attached_disk->drive->why_cut_off(), false,
+                                         may_hang && !attached_disk->has_failed_to_write};
+    set_.quorum.detach(attached_disk->key);
     set_.fan.close_stale();
 }
 
@@ -282,22 +283,23 @@ Task<Result<Member>> DiskSetImpl::retry(base::DiskId disk) {
     for (const Entry& one : record().disks()) {
         if (!one.is_elsewhere()) paths.insert(one.path());
     }
-    for (const SeatPtr& seat : set_.ledger.seats()) paths.erase(seat->drive->path());
-    const auto is_it = [&](const Sight& sight) {
-        const Entry* const found = identify(sight, record(), set_.node);
+    for (const AttachedDiskPtr& attached_disk : set_.quorum.attached_disks())
+        paths.erase(attached_disk->drive->path());
+    const auto is_it = [&](const ScannedPath& scanned) {
+        const Entry* const found = identify(scanned, record(), set_.node);
         return found != nullptr && found->key() == entry.key();
     };
     // Its own path first: the others may hang.
-    auto sights =
-        co_await set_.search.look_at_all(std::vector(paths.erase(entry.path()), entry.path()));
-    if (std::ranges::none_of(sights, is_it)) {
-        set_.note_absence(entry, sights);
-        sights = co_await set_.search.look_at_all(std::vector(paths.begin(), paths.end()));
+    auto scanned_paths =
+        co_await set_.search.scan_paths(std::vector(paths.erase(entry.path()), entry.path()));
+    if (std::ranges::none_of(scanned_paths, is_it)) {
+        set_.note_absence(entry, scanned_paths);
+        scanned_paths = co_await set_.search.scan_paths(std::vector(paths.begin(), paths.end()));
     }
     co_await admitting_.acquire(1);
-    const auto found = std::ranges::find_if(sights, is_it);
+    const auto found = std::ranges::find_if(scanned_paths, is_it);
     Result<void> done;
-    if (found != sights.end()) done = co_await take_back(&set_, *found, entry);
+    if (found != scanned_paths.end()) done = co_await reattach(&set_, *found, entry);
     admitting_.release(1);
     CO_TRY(done);
     co_return member_with(entry.key());
@@ -305,7 +307,7 @@ Task<Result<Member>> DiskSetImpl::retry(base::DiskId disk) {
 
 Task<void> DiskSetImpl::note_stop() {
     if (!has_labels() || must_reopen()) co_return;
-    const auto changed = co_await set_.ledger.change(nullptr);
+    const auto changed = co_await set_.quorum.change(nullptr);
     if (!changed) co_return;
     if (set_.fast) (void)co_await label_fast_dir(&set_, set_.fast);
     co_await renew_label_files(&set_);
@@ -316,12 +318,12 @@ void DiskSetImpl::avoid(std::vector<base::DiskId> disks) {
     for (const base::DiskId& disk : disks) {
         if (const Entry* const entry = set_.entry_of(disk)) numbers.insert(entry->number());
     }
-    keeper_.avoid(std::move(numbers));
+    maintainer_.avoid(std::move(numbers));
 }
 
-Task<void> DiskSetImpl::tend() {
+Task<void> DiskSetImpl::maintain() {
     if (!has_labels() || !keeping_.try_acquire(1)) co_return;
-    co_await keeper_.tend();
+    co_await maintainer_.maintain();
     keeping_.release(1);
 }
 
@@ -334,7 +336,7 @@ Task<Result<ScrubFindings>> DiskSetImpl::scrub() {
 
 bool DiskSetImpl::must_reopen() const {
     if (!has_labels()) return false;
-    return set_.ledger.failure() || !set_.disk.store()->works() || keeper_.store_must_move() ||
+    return set_.quorum.failure() || !set_.disk.store()->works() || maintainer_.store_must_move() ||
            (set_.fast && !set_.fast->works());
 }
 
@@ -344,12 +346,12 @@ Task<Result<void>> DiskSetImpl::reopen() {
     set_.is_starting = true;
     // Writing the set record detects disks that have died unnoticed. The scrub repairs copies that
     // the start would otherwise read wrongly.
-    auto done = co_await set_.ledger.change(nullptr);
+    auto done = co_await set_.quorum.change(nullptr);
     if (done) done = co_await set_.resync.scrub();
     if (!done) done = co_await start_set(&set_);
-    if (!done) (void)set_.ledger.give_up(done.error().context);
+    if (!done) (void)set_.quorum.give_up(done.error().context);
     if (set_.fast && set_.fast->works()) {
-        const auto tried = co_await write_tally(set_.fast->label.get(), Tally());
+        const auto tried = co_await write_mirror_state(set_.fast->label.get(), MirrorState());
         if (!tried && tried.error().code == Code::kIo)
             set_.fast->drive->cut_off(tried.error().context);
     }
@@ -363,10 +365,10 @@ Task<Result<void>> DiskSetImpl::reopen() {
     co_return done;
 }
 
-Task<Result<void>> DiskSetImpl::forget_staleness() {
+Task<Result<void>> DiskSetImpl::clear_stale_flag() {
     if (!may_be_stale()) co_return Result<void>{};
-    Ledger::Change how = [](SetRecord* next) { next->set_may_be_stale(false); };
-    co_return co_await set_.ledger.change(std::move(how));
+    DiskQuorum::Change how = [](SetRecord* next) { next->set_may_be_stale(false); };
+    co_return co_await set_.quorum.change(std::move(how));
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 // the Raft log, the vote and the checkpoints, from which the metadata store can be rebuilt. The
 // store itself exists once: on one disk, or in the fast directory, an optional directory on an SSD.
 //
-// The set runs no task of its own: the node calls tend() periodically. It must be used on the
+// The set runs no task of its own: the node calls maintain() periodically. It must be used on the
 // control loop. Calls may overlap unless their comment says otherwise. See
 // docs/internals/mirrors.md.
 #pragma once
@@ -110,9 +110,9 @@ class DiskSet {
     virtual ~DiskSet() = default;
 
     // The World of the node's control loop, to be used only there. Its Disk mirrors files as
-    // mirror/reach.h defines, and its space() is the minimum over the mirrors and the location of
-    // the metadata store. For files that each disk has for itself it uses an arbitrary mirror, so
-    // use Member::drive for those.
+    // mirror/file_scope.h defines, and its space() is the minimum over the mirrors and the location
+    // of the metadata store. For files that each disk has for itself it uses an arbitrary mirror,
+    // so use Member::drive for those.
     virtual runtime::World* world() = 0;
     // Sets the node id, from which the id of disk 1 is derived. Call it after init or join; open()
     // does so if the disks already hold a node.
@@ -131,7 +131,7 @@ class DiskSet {
     [[nodiscard]] virtual proto::MirrorHealth health(bool can_rebuild_store) const = 0;
     // What shards should leave free on this disk besides the usual reserve, so that it can take a
     // mirror, the store and the next checkpoint. 0 without labels.
-    [[nodiscard]] virtual std::uint64_t room_for_metadata(base::DiskId disk) const = 0;
+    [[nodiscard]] virtual std::uint64_t space_for_metadata(base::DiskId disk) const = 0;
     // The size of the largest checkpoint when it was last measured.
     [[nodiscard]] virtual std::uint64_t checkpoint_bytes() const = 0;
 
@@ -166,17 +166,17 @@ class DiskSet {
     virtual void avoid(std::vector<base::DiskId> disks) = 0;
     // Creates and drops mirrors as needed. Call it about once a second while the metadata is open.
     // It usually does no I/O, but may take minutes, so it needs a job of its own.
-    virtual runtime::Task<void> tend() = 0;
+    virtual runtime::Task<void> maintain() = 0;
     // Reads the node's identity, secrets and Raft vote into memory, from where scrub() restores
     // them. Call it each time that the node has opened, which proves that they are usable.
-    virtual runtime::Task<void> remember_essentials() = 0;
+    virtual runtime::Task<void> cache_essential_files() = 0;
     // Reads every copy of the labels and the mirrored files from its device, and repairs it. It
     // also works on one disk. Checkpoints whose copies are equal are left to the caller to verify.
     virtual runtime::Task<Result<ScrubFindings>> scrub() = 0;
     // Returns the path of a checkpoint whose read errors have prevented a new mirror since the last
     // call, or "". Only a new checkpoint helps then.
     virtual std::string take_unreadable_checkpoint() = 0;
-    // Aborts long copies, until reopen(). Call it before stopping the job that runs tend().
+    // Aborts long copies, until reopen(). Call it before stopping the job that runs maintain().
     virtual void interrupt() = 0;
 
     // True if the metadata store has to move, the fast directory has failed, or too few disks
@@ -188,15 +188,15 @@ class DiskSet {
 
     // True if the set was opened without a quorum of disks, so that the Raft log and the vote may
     // be older than what the node has acknowledged. It stays true, also across restarts, until the
-    // node has dealt with that and calls forget_staleness().
+    // node has dealt with that and calls clear_stale_flag().
     [[nodiscard]] virtual bool may_be_stale() const = 0;
-    virtual runtime::Task<Result<void>> forget_staleness() = 0;
+    virtual runtime::Task<Result<void>> clear_stale_flag() = 0;
 };
 
-// Computes DiskSet::room_for_metadata() for a disk with these roles, from the size of a checkpoint.
-// The store is about as large as a checkpoint, and a mirror holds two checkpoints. The log fits
-// into the usual reserve.
-inline std::uint64_t room_for_roles(std::uint64_t checkpoint, bool is_mirror, bool has_store) {
+// Computes DiskSet::space_for_metadata() for a disk with these roles, from the size of a
+// checkpoint. The store is about as large as a checkpoint, and a mirror holds two checkpoints. The
+// log fits into the usual reserve.
+inline std::uint64_t space_for_roles(std::uint64_t checkpoint, bool is_mirror, bool has_store) {
     return checkpoint * ((is_mirror ? 1U : 3U) + (has_store ? 0U : 1U));
 }
 

@@ -86,7 +86,7 @@ TEST(DiskSet, OneOfTwoAsksAndTheOtherOnesMetadataIsKept) {
     scene.options.accepts_too_few = false;
     ASSERT_EQ(scene.start(), "");
     EXPECT_TRUE(scene.set->may_be_stale());
-    ASSERT_EQ(scene.run(scene.set->forget_staleness()), "");
+    ASSERT_EQ(scene.run(scene.set->clear_stale_flag()), "");
     scene.volume(1).revive();
     ASSERT_EQ(scene.start(), "");
     ASSERT_EQ(scene.run(scene.work()), "");
@@ -368,7 +368,7 @@ TEST(DiskSet, VolumesThatOverlapCountAsOneDevice) {
     EXPECT_TRUE(scene.start().contains("same device"));
     scene.options.allows_same_device = true;
     ASSERT_EQ(scene.start(), "");
-    ASSERT_EQ(scene.run(scene.tend()), "");
+    ASSERT_EQ(scene.run(scene.maintain()), "");
     for (std::uint32_t n = 1; n <= 5; ++n) EXPECT_EQ(scene.member(n).shares_with, n < 5 ? 1U : 0U);
     EXPECT_EQ(scene.set->health(true).starts_without(), 0U);
 }
@@ -381,12 +381,12 @@ TEST(DiskSet, SixtyDisksWithLongNamesFitAndIdleOnesRest) {
         device.name = device.serial = device.model = path;
     }
     ASSERT_EQ(scene.start(), "");
-    ASSERT_EQ(scene.run(scene.tend()), "");
+    ASSERT_EQ(scene.run(scene.maintain()), "");
     EXPECT_EQ(scene.set->health(true).starts_without(), 3U);
     EXPECT_TRUE(scene.run(scene.add(61)).contains("at most 60"));
     scene.sim.run_for(5min);
     const std::uint64_t before = scene.machine.io_count();
-    ASSERT_EQ(scene.run(scene.tend()), "");
+    ASSERT_EQ(scene.run(scene.maintain()), "");
     EXPECT_EQ(scene.machine.io_count(), before);
 }
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "base/summed.h"
+#include "base/file_checksum.h"
 
 namespace hamster::disks {
 
@@ -18,7 +18,7 @@ constexpr std::size_t kBlocks = 2;
 constexpr std::size_t kLengthBytes = 8;
 
 base::Buffer block_of(const proto::DiskRecord& record) {
-    const std::string summed = base::with_sum(record.SerializeAsString());
+    const std::string summed = base::with_checksum(record.SerializeAsString());
     base::Buffer block(base::kBlock);
     block.resize(kLengthBytes);
     base::store_le64(block.data(), summed.size());
@@ -33,7 +33,7 @@ std::optional<proto::DiskRecord> record_in(std::string_view block) {
     constexpr std::uint64_t kLongest = base::kBlock / 2;
     const std::uint64_t length = base::load_le64(base::as_bytes(block).data());
     if (length > kLongest) return std::nullopt;
-    const auto content = base::without_sum(block.substr(kLengthBytes, length));
+    const auto content = base::verify_and_strip_checksum(block.substr(kLengthBytes, length));
     proto::DiskRecord record;
     if (!content || !record.ParseFromString(*content)) return std::nullopt;
     return record;

@@ -1,12 +1,12 @@
 hamster_room(feed
     SOURCES
-        export/audit_file.cc export/backlog.cc export/destination.cc export/exporter.cc export/held_back.cc
+        export/audit_file.cc export/backlog.cc export/destination.cc export/exporter.cc export/unsent_records.cc
         export/file_check.cc export/next_file.cc export/own_bucket.cc
         export/stream_export.cc export/verifier.cc
-        node_stream.cc readers.cc target_secrets.cc
+        node_stream.cc feed_consumers.cc target_secrets.cc
         restore/planner.cc restore/removals.cc restore/restores.cc
         record_filter.cc record_json.cc record_names.cc search.cc
-        webhooks/address.cc webhooks/pace.cc webhooks/proofs.cc webhooks/receiver.cc webhooks/sender.cc
+        webhooks/address.cc webhooks/pace.cc webhooks/authentication.cc webhooks/webhook_client.cc webhooks/sender.cc
         webhooks/senders.cc webhooks/window.cc
         operation_notes.cc
     COLD .
@@ -17,5 +17,5 @@ hamster_test(feed
         export/audit_file_test.cc export/verifier_test.cc
         node_stream_test.cc
         restore/planner_test.cc
-        webhooks/address_test.cc webhooks/proofs_test.cc webhooks/window_test.cc
+        webhooks/address_test.cc webhooks/authentication_test.cc webhooks/window_test.cc
         record_json_test.cc search_test.cc)

@@ -13,7 +13,7 @@
 #include "crypto/secret_ring.h"
 #include "feed/node_stream.h"
 #include "feed/options.h"
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "jobs/runner.h"
 #include "keys/key_ring.h"
 #include "meta/replica/replica.h"
@@ -37,7 +37,7 @@ struct Context {
     base::NodeId node = {};
     std::string node_name = {};
     Options options = {};
-    const jobs::Outlet* outlet = nullptr;
+    const jobs::EgressGate* egress_gate = nullptr;
     // Set by Readers.
     runtime::Gate* gate = nullptr;  // for the tasks that consumers spawn, while it is open
     NodeStream* node_stream = nullptr;

@@ -21,17 +21,17 @@ constexpr std::uint64_t kCostOfAnyRecord = 400;
 // Two keys and a reason fit. Longer details are dropped: cut, they would be no JSON.
 constexpr std::size_t kMostStreamDetailsBytes = 4096;
 
-std::size_t lane_of(s3::Standing standing, const proto::FeedRecord& record) {
-    const bool is_user = standing == s3::Standing::kUser;
+std::size_t lane_of(s3::AuthLevel standing, const proto::FeedRecord& record) {
+    const bool is_user = standing == s3::AuthLevel::kUser;
     if (record.kind() == proto::FeedRecord::REFUSED) return is_user ? 1 : 0;
     if (record.kind() == proto::FeedRecord::SIGN_IN) return is_user ? 3 : 2;
     HAMSTER_ASSERT(record.kind() == proto::FeedRecord::READ);
-    if (standing == s3::Standing::kLink) return 5;
+    if (standing == s3::AuthLevel::kLink) return 5;
     return is_user ? 6 : 4;
 }
 
-std::string_view sender_of(s3::Standing standing, const proto::FeedRecord& record) {
-    if (standing != s3::Standing::kUser) return record.client();
+std::string_view sender_of(s3::AuthLevel standing, const proto::FeedRecord& record) {
+    if (standing != s3::AuthLevel::kUser) return record.client();
     return record.user_id().empty() ? record.user() : record.user_id();
 }
 
@@ -113,12 +113,12 @@ bool NodeStream::is_read_of_export(const proto::FeedRecord& record) const {
            (record.operation().starts_with("List") && export_prefix_.starts_with(record.key()));
 }
 
-void NodeStream::note(s3::Standing standing, proto::FeedRecord record) {
+void NodeStream::note(s3::AuthLevel standing, proto::FeedRecord record) {
     if (!is_on()) return;
     if (record.details().size() > kMostStreamDetailsBytes) record.clear_details();
     record.clear_value();
     record.set_time_ms(clocks_.cluster_ms());
-    meta::make_regular(&record);
+    meta::normalize_record(&record);
     const std::size_t lane = lane_of(standing, record);
     const std::uint64_t cost = cost_of(record);
     const std::size_t share = hash_of_sender(sender_of(standing, record)) % kShares;
@@ -159,7 +159,7 @@ std::vector<proto::FeedRecord> NodeStream::take() {
         record.set_subject(std::string(name_of(kLanes[i].kind)));
         record.set_value(std::string(kLanes[i].name));
         record.set_count(std::exchange(account.left_out, 0));
-        meta::make_regular(&record);
+        meta::normalize_record(&record);
     }
     return taken;
 }

@@ -60,12 +60,12 @@ class NodeStream final : public s3::AuditSink {
     // Buffered records stay until they are taken. Reads of the export's own files get no record, or
     // a program that reads each new file would cause the next one.
     void follow(const proto::FeedTarget& target);
-    void note(s3::Standing standing, proto::FeedRecord record) override;
+    void note(s3::AuthLevel standing, proto::FeedRecord record) override;
 
     // The cost of what take() would give; 0: nothing.
     [[nodiscard]] std::uint64_t held_bytes() const;
     // Removes and returns all records in the order of arrival, followed by a LEFT_OUT record for
-    // each lane that has dropped some. They are normalized (meta::make_regular() in
+    // each lane that has dropped some. They are normalized (meta::normalize_record() in
     // meta/schema/feed.h), and have no sequence number yet.
     std::vector<proto::FeedRecord> take();
 

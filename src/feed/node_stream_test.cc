@@ -13,7 +13,7 @@ namespace hamster::feed::node_stream_test {
 namespace {
 
 using proto::FeedRecord;
-using s3::Standing;
+using s3::AuthLevel;
 
 proto::FeedTarget export_to(const std::string& url = "") {
     proto::FeedTarget target;
@@ -59,9 +59,9 @@ class NodeStreamTest : public ::testing::Test {
 };
 
 TEST_F(NodeStreamTest, GivesRegularRecordsInTheirOrderAndOnce) {
-    stream.note(Standing::kUser, made(FeedRecord::READ, "ada"));
-    stream.note(Standing::kStranger, made(FeedRecord::REFUSED, "x", std::string(5000, 'k')));
-    stream.note(Standing::kUser, made(FeedRecord::SIGN_IN, "bob", "\xff"));
+    stream.note(AuthLevel::kUser, made(FeedRecord::READ, "ada"));
+    stream.note(AuthLevel::kStranger, made(FeedRecord::REFUSED, "x", std::string(5000, 'k')));
+    stream.note(AuthLevel::kUser, made(FeedRecord::SIGN_IN, "bob", "\xff"));
     EXPECT_GT(stream.held_bytes(), 0U);
     const auto taken = stream.take();
     ASSERT_EQ(taken.size(), 3U);
@@ -74,7 +74,7 @@ TEST_F(NodeStreamTest, GivesRegularRecordsInTheirOrderAndOnce) {
 }
 
 TEST_F(NodeStreamTest, HoldsNothingWithoutAnExport) {
-    stream.note(Standing::kUser, made(FeedRecord::READ, "ada"));
+    stream.note(AuthLevel::kUser, made(FeedRecord::READ, "ada"));
     proto::FeedTarget off = export_to();
     off.mutable_audit_export()->set_is_off(true);
     stream.follow(off);
@@ -82,7 +82,7 @@ TEST_F(NodeStreamTest, HoldsNothingWithoutAnExport) {
     for (const proto::FeedTarget& target : {off, proto::FeedTarget()}) {
         stream.follow(target);
         EXPECT_FALSE(stream.is_on());
-        stream.note(Standing::kUser, made(FeedRecord::READ, "ada"));
+        stream.note(AuthLevel::kUser, made(FeedRecord::READ, "ada"));
         EXPECT_TRUE(stream.take().empty());
     }
 }
@@ -92,7 +92,7 @@ TEST_F(NodeStreamTest, ADayOfStrangersWritesNoMoreThanTheirLaneHas) {
     std::uint64_t kept = 0;
     for (int minute = 0; minute < 24 * 60; ++minute, now_ms += 60'000) {
         for (int i = 0; i < 3; ++i, ++sent) {  // the longest record, from ever new addresses
-            stream.note(Standing::kStranger,
+            stream.note(AuthLevel::kStranger,
                         made(FeedRecord::REFUSED, std::to_string(sent), std::string(1024, '\x01')));
         }
         kept += take_and_count().size();
@@ -111,20 +111,20 @@ TEST_F(NodeStreamTest, ADayOfStrangersWritesNoMoreThanTheirLaneHas) {
 
 TEST_F(NodeStreamTest, AFloodCrowdsOutNoOtherLane) {
     for (int i = 0; i < 5000; ++i) {
-        stream.note(Standing::kStranger, made(FeedRecord::REFUSED, std::to_string(i)));
-        stream.note(Standing::kStranger, made(FeedRecord::READ, std::to_string(i)));
+        stream.note(AuthLevel::kStranger, made(FeedRecord::REFUSED, std::to_string(i)));
+        stream.note(AuthLevel::kStranger, made(FeedRecord::READ, std::to_string(i)));
     }
-    stream.note(Standing::kStranger, made(FeedRecord::SIGN_IN, "ada"));
-    stream.note(Standing::kLink, made(FeedRecord::READ, "ada"));
+    stream.note(AuthLevel::kStranger, made(FeedRecord::SIGN_IN, "ada"));
+    stream.note(AuthLevel::kLink, made(FeedRecord::READ, "ada"));
     for (const auto kind : {FeedRecord::REFUSED, FeedRecord::SIGN_IN, FeedRecord::READ}) {
-        stream.note(Standing::kUser, made(kind, "ada"));
+        stream.note(AuthLevel::kUser, made(kind, "ada"));
     }
     EXPECT_EQ(take_and_count()["ada"], 5U);
     EXPECT_EQ(left_out.size(), 2U);
 }
 
 TEST_F(NodeStreamTest, OneNoisySenderLeavesRoomInItsLane) {
-    for (const Standing standing : {Standing::kStranger, Standing::kUser}) {
+    for (const AuthLevel standing : {AuthLevel::kStranger, AuthLevel::kUser}) {
         for (int i = 0; i < 12'000; ++i) stream.note(standing, made(FeedRecord::REFUSED, "loop"));
         stream.note(standing, made(FeedRecord::REFUSED, "ada"));
         EXPECT_EQ(take_and_count()["ada"], 1U);
@@ -135,7 +135,7 @@ TEST_F(NodeStreamTest, OneNoisySenderLeavesRoomInItsLane) {
 TEST_F(NodeStreamTest, WhatNobodyTakesIsBoundedAndCounted) {
     constexpr std::uint64_t kSent = 8000;
     for (std::uint64_t i = 0; i < kSent; ++i, now_ms += 1000) {
-        stream.note(Standing::kUser, made(FeedRecord::READ, "ada", std::string(1024, '\x01')));
+        stream.note(AuthLevel::kUser, made(FeedRecord::READ, "ada", std::string(1024, '\x01')));
     }
     EXPECT_LE(stream.held_bytes(), kLanes.back().bytes_held + 1024);
     const auto taken = stream.take();
@@ -151,7 +151,7 @@ TEST_F(NodeStreamTest, ReadingTheExportCausesNoFurtherFile) {
         FeedRecord record = made(kind, "ada", key);
         record.set_bucket("locked");
         record.set_operation(operation);
-        stream.note(Standing::kUser, std::move(record));
+        stream.note(AuthLevel::kUser, std::move(record));
         return !stream.take().empty();
     };
     EXPECT_FALSE(kept(FeedRecord::READ, "GetObject", "audit/1"));

@@ -7,7 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <initializer_list>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "feed/record_names.h"
 #include "meta/schema/origin.h"
 
@@ -202,7 +202,7 @@ bool RecordFilter::passes(const FeedRecord& record) const {
             fits_in_any_case(subject, group_in_details(record.operation(), record.details())));
 }
 
-std::string_view RecordFilter::telltale() const {
+std::string_view RecordFilter::required_bytes() const {
     for (const std::string* text : {&key, &access_key, &prefix}) {
         if (!text->empty()) return *text;
     }

@@ -46,7 +46,7 @@ struct RecordFilter {
     [[nodiscard]] bool passes(const proto::FeedRecord& record) const;
     // Returns bytes that every matching record contains, so that a search can skip others without
     // parsing them. It may be empty.
-    [[nodiscard]] std::string_view telltale() const;
+    [[nodiscard]] std::string_view required_bytes() const;
 };
 
 // Empty if `details` have no text of this name.

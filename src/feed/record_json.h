@@ -15,7 +15,7 @@
 
 namespace hamster::feed {
 
-// `record` must be normalized by meta::make_regular().
+// `record` must be normalized by meta::normalize_record().
 boost::json::object record_json(const proto::FeedRecord& record);
 // Fails with kInvalid, naming the key, unless record_json() would write exactly these keys and
 // values.

@@ -10,7 +10,7 @@ Result<FoundRecords> search(const meta::View& view, const RecordFilter& filter, 
     if (among.from >= among.end) return found;
     const bool is_forward = order == meta::FeedWalk::Order::kOldestFirst;
     meta::FeedWalk walk(view, is_forward ? among.from : among.end - 1, order, /*skims=*/true);
-    const std::string_view telltale = filter.telltale();
+    const std::string_view required_bytes = filter.required_bytes();
     std::size_t bytes = 0;
     for (std::size_t looked_at = 0;; ++looked_at) {
         TRY_ASSIGN(const auto at, walk.sequence());
@@ -20,7 +20,7 @@ Result<FoundRecords> search(const meta::View& view, const RecordFilter& filter, 
             found.stopped_at = at;
             return found;
         }
-        if (!walk.may_have(telltale)) {
+        if (!walk.may_have(required_bytes)) {
             walk.skip();
             continue;
         }

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 
 namespace hamster::feed {
 

@@ -20,8 +20,9 @@ constexpr runtime::Micros kKeptFor = std::chrono::seconds(15);
 // For an answer that has come before the request was sent to its end.
 constexpr runtime::Micros kEarlyAnswerPatience = std::chrono::seconds(1);
 
-runtime::Time end_of_step(runtime::Clock* clock, runtime::Time deadline, runtime::Micros patience) {
-    return std::min(deadline, clock->now() + patience);
+runtime::Time end_of_step(runtime::Clock* clock, runtime::Time deadline,
+                          runtime::Micros step_timeout) {
+    return std::min(deadline, clock->now() + step_timeout);
 }
 
 // One request on one connection, up to the head of its answer.
@@ -36,9 +37,9 @@ struct Attempt {
         auto sent = co_await send(std::move(head));
         if (!sent && !has_write_failed) co_return sent;
         // A server that refuses early answers, and then stops reading: the answer says more.
-        set_deadline(sent ? request->patience : kEarlyAnswerPatience);
+        set_deadline(sent ? request->step_timeout : kEarlyAnswerPatience);
         auto answered = co_await connection->read_head(request->method != "HEAD");
-        is_answered = connection->was_answered();
+        is_answered = connection->has_response_begun();
         co_return answered || sent ? answered : sent;
     }
 
@@ -72,14 +73,14 @@ struct Attempt {
         if (clock->now() >= request->deadline) {
             co_return fail(Code::kTimeout, "write: the deadline has passed");
         }
-        set_deadline(request->patience);
+        set_deadline(request->step_timeout);
         auto written = co_await connection->stream().write(std::move(pieces));
         has_write_failed = !written;
         co_return written;
     }
 
-    void set_deadline(runtime::Micros patience) const {
-        connection->stream().set_deadline(end_of_step(clock, request->deadline, patience));
+    void set_deadline(runtime::Micros step_timeout) const {
+        connection->stream().set_deadline(end_of_step(clock, request->deadline, step_timeout));
     }
 };
 
@@ -90,7 +91,7 @@ Response::Response(Client* client, const Request& request, std::unique_ptr<Conne
     : client_(client),
       origin_(request.url.origin),
       deadline_(request.deadline),
-      patience_(request.patience),
+      step_timeout_(request.step_timeout),
       head_(connection->head()),
       connection_(std::move(connection)),
       is_sent_(is_sent) {}
@@ -99,10 +100,10 @@ Task<Result<base::Bytes>> Response::read() {
     if (connection_ == nullptr) co_return base::Bytes();
     runtime::Clock* const clock = &client_->world_->clock;
     // A stream notices its deadline only while it waits.
-    if (!connection_->is_answer_done() && clock->now() >= deadline_) {
+    if (!connection_->is_response_done() && clock->now() >= deadline_) {
         co_return fail(Code::kTimeout, "read: the deadline has passed");
     }
-    connection_->stream().set_deadline(end_of_step(clock, deadline_, patience_));
+    connection_->stream().set_deadline(end_of_step(clock, deadline_, step_timeout_));
     auto piece = co_await connection_->read_body();
     if (piece && piece->empty()) {
         if (is_sent_ && connection_->is_reusable()) client_->keep(origin_, std::move(connection_));
@@ -142,7 +143,7 @@ Task<Result<Answer>> Client::ask(Request request, std::size_t max_body_bytes) {
 
 void Client::abort() {
     HAMSTER_ASSERT(options_.can_abort);
-    breaker_.trip();
+    abort_signal_.trip();
     kept_.clear();
 }
 
@@ -154,15 +155,17 @@ Task<Result<Response>> Client::exchange(const Request* request) {
     // A server may close an idle connection just as a request is sent, and then nobody can tell
     // whether it was executed. So only an idempotent request reuses a connection.
     std::unique_ptr<Connection> connection;
-    if (request->is_repeatable || request->only_reads()) connection = take_kept(origin);
+    if (request->is_idempotent || request->only_reads()) connection = take_kept(origin);
     for (bool is_kept = connection != nullptr;; is_kept = false) {
-        if (breaker_.is_tripped()) co_return fail(Code::kClosed, "the request was given up");
+        if (abort_signal_.is_tripped()) co_return fail(Code::kClosed, "the request was given up");
         if (!is_kept) {
             auto connected = co_await connect(
-                origin, proxy, end_of_step(&world_->clock, request->deadline, request->patience));
+                origin, proxy,
+                end_of_step(&world_->clock, request->deadline, request->step_timeout));
             if (!connected) co_return fail(Code::kUnavailable, connected.error().context);
             connection = std::make_unique<Connection>(std::move(*connected));
-            if (options_.can_abort) connection->keep_watch(breaker_.watch(&connection->stream()));
+            if (options_.can_abort)
+                connection->keep_watch(abort_signal_.watch(&connection->stream()));
         }
         Attempt attempt{&world_->clock, request, connection.get()};
         auto done = co_await attempt.run(head);
@@ -176,17 +179,18 @@ Task<Result<Response>> Client::exchange(const Request* request) {
 }
 
 Task<Dialed> Client::connect(Origin origin, std::optional<Proxy> proxy, runtime::Time deadline) {
-    Task<Dialed> dialing = !options_.address.empty()
-                               ? world_->network.connect(options_.address, deadline)
-                           : !proxy     ? dial(world_, origin, deadline, breaker(), options_.guard)
-                           : origin.tls ? dial_through(world_, *proxy, origin, deadline, breaker())
-                                        : dial(world_, proxy->origin, deadline, breaker());
+    Task<Dialed> dialing =
+        !options_.address.empty() ? world_->network.connect(options_.address, deadline)
+        : !proxy                  ? dial(world_, origin, deadline, abort_signal(), options_.guard)
+        : origin.tls              ? dial_through(world_, *proxy, origin, deadline, abort_signal())
+                                  : dial(world_, proxy->origin, deadline, abort_signal());
     auto plain = co_await std::move(dialing);
     if (!plain && proxy) co_return fail(plain.error(), "proxy " + proxy->origin.host_and_port());
     if (!plain || !origin.tls) co_return plain;
     runtime::TlsTarget target{origin.host, true, options_.ca_path, options_.ca_pem};
     if (target.server_name.ends_with('.')) target.server_name.pop_back();
-    const Breaker::Watch watch = options_.can_abort ? breaker_.watch(plain->get()) : nullptr;
+    const AbortSignal::Watch watch =
+        options_.can_abort ? abort_signal_.watch(plain->get()) : nullptr;
     auto secured =
         co_await world_->network.start_tls(std::move(*plain), std::move(target), deadline);
     co_return secured;
@@ -204,7 +208,7 @@ std::unique_ptr<Connection> Client::take_kept(const Origin& origin) {
 
 void Client::keep(const Origin& origin, std::unique_ptr<Connection> connection) {
     HAMSTER_ASSERT(connection->is_reusable());
-    if (breaker_.is_tripped()) return;
+    if (abort_signal_.is_tripped()) return;
     connection->stream().set_deadline(runtime::Time::never());
     if (kept_.size() == kMaxKeptConnections) kept_.pop_front();
     kept_.push_back({origin, std::move(connection), world_->clock.now()});

@@ -60,7 +60,7 @@ class Response {
     Client* client_;
     Origin origin_;
     runtime::Time deadline_;
-    runtime::Micros patience_;
+    runtime::Micros step_timeout_;
     Head head_;
     std::unique_ptr<Connection> connection_;  // null at the end
     bool is_sent_;                            // the whole request was sent
@@ -93,14 +93,14 @@ class Client {
     runtime::Task<Result<Response>> exchange(const Request* request);
     runtime::Task<Dialed> connect(Origin origin, std::optional<Proxy> proxy,
                                   runtime::Time deadline);
-    Breaker* breaker() { return options_.can_abort ? &breaker_ : nullptr; }
+    AbortSignal* abort_signal() { return options_.can_abort ? &abort_signal_ : nullptr; }
     // Null: there is none.
     std::unique_ptr<Connection> take_kept(const Origin& origin);
     void keep(const Origin& origin, std::unique_ptr<Connection> connection);
 
     runtime::World* world_;
     ClientOptions options_;
-    Breaker breaker_;
+    AbortSignal abort_signal_;
     std::deque<Kept> kept_;  // idle keep-alive connections, oldest first
 };
 

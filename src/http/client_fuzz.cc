@@ -12,7 +12,7 @@ using namespace hamster;
 
 // Status, fields and body; nullopt: refused, or not complete.
 std::optional<std::string> read_answer(std::string_view text, std::size_t step) {
-    http::AnswerParser parser;
+    http::ResponseParser parser;
     std::string body;
     std::size_t used = 0;
     for (std::size_t arrived = 0; !parser.is_done();) {

@@ -261,7 +261,7 @@ TEST_F(HttpClient, FollowsRedirectsWhenAskedTo) {
     Request post = request;
     post.method = "POST";
     post.body = "body";
-    post.is_repeatable = true;
+    post.is_idempotent = true;
     EXPECT_EQ(ask(post), "1");
     EXPECT_EQ(b.heard[0],
               "POST /x HTTP/1.1\r\nHost: b\r\nUser-Agent: hamster\r\nToken: t\r\n"

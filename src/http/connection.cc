@@ -9,9 +9,9 @@ using runtime::Task;
 
 Task<Result<void>> Connection::read_head(bool may_have_body) {
     parser_.begin(may_have_body);
-    was_answered_ = false;
+    has_response_begun_ = false;
     while (!parser_.has_head()) {
-        CO_TRY_ASSIGN(const AnswerParser::Piece piece, parse());
+        CO_TRY_ASSIGN(const ResponseParser::Piece piece, parse());
         if (piece.taken > 0) continue;
         CO_TRY_ASSIGN(auto filled, co_await fill());
         if (filled == 0) co_return fail(Code::kClosed, "the connection ended without an answer");
@@ -19,7 +19,7 @@ Task<Result<void>> Connection::read_head(bool may_have_body) {
     co_return Result<void>{};
 }
 
-Task<Result<bool>> Connection::is_told_to_continue() {
+Task<Result<bool>> Connection::await_continue() {
     constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
     while (input_.size() - used_ <= kStatusAt) {
         CO_TRY_ASSIGN(auto filled, co_await fill());
@@ -29,8 +29,8 @@ Task<Result<bool>> Connection::is_told_to_continue() {
 }
 
 Task<Result<base::Bytes>> Connection::read_body() {
-    while (!is_answer_done()) {
-        CO_TRY_ASSIGN(const AnswerParser::Piece piece, parse());
+    while (!is_response_done()) {
+        CO_TRY_ASSIGN(const ResponseParser::Piece piece, parse());
         if (!piece.content.empty()) co_return piece.content;
         if (piece.taken > 0) continue;
         auto filled = co_await fill();
@@ -54,7 +54,7 @@ Result<std::unique_ptr<runtime::Stream>> Connection::into_tunnel() && {
     return std::move(stream_);
 }
 
-Result<AnswerParser::Piece> Connection::parse() {
+Result<ResponseParser::Piece> Connection::parse() {
     auto piece = parser_.take(input_.bytes().subspan(used_));
     if (piece) used_ += piece->taken;
     return piece;
@@ -72,7 +72,7 @@ Task<Result<std::size_t>> Connection::fill() {
     used_ = 0;
     CO_TRY_ASSIGN(auto read, co_await stream_->read_some(input_.spare()));
     input_.resize(unused + read);
-    was_answered_ = was_answered_ || read > 0;
+    has_response_begun_ = has_response_begun_ || read > 0;
     co_return read;
 }
 

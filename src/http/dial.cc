@@ -32,9 +32,9 @@ void alternate_families(std::vector<std::string>* addresses) {
 constexpr runtime::Micros kBreakableLookup = std::chrono::seconds(5);
 
 Task<Dialed> connect_to(runtime::World* world, std::string address, runtime::Time deadline,
-                        Breaker* breaker) {
-    while (breaker == nullptr || !breaker->is_tripped()) {
-        const runtime::Time end = breaker == nullptr
+                        AbortSignal* abort_signal) {
+    while (abort_signal == nullptr || !abort_signal->is_tripped()) {
+        const runtime::Time end = abort_signal == nullptr
                                       ? deadline
                                       : std::min(deadline, world->clock.now() + kTimePerAddress);
         auto connected = co_await world->network.connect(address, end);
@@ -47,7 +47,7 @@ Task<Dialed> connect_to(runtime::World* world, std::string address, runtime::Tim
 
 }  // namespace
 
-Breaker::Watch Breaker::watch(runtime::Stream* stream) {
+AbortSignal::Watch AbortSignal::watch(runtime::Stream* stream) {
     std::erase_if(watches_, [](const Watch::weak_type& one) { return one.expired(); });
     auto watch = std::make_shared<Watch::element_type>(stream->closer());
     watches_.emplace_back(watch);
@@ -55,7 +55,7 @@ Breaker::Watch Breaker::watch(runtime::Stream* stream) {
     return watch;
 }
 
-void Breaker::trip() {
+void AbortSignal::trip() {
     is_tripped_ = true;
     for (const Watch::weak_type& one : std::exchange(watches_, {})) {
         if (const Watch close = one.lock()) (*close)();
@@ -63,7 +63,7 @@ void Breaker::trip() {
 }
 
 Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> addresses,
-                         runtime::Time deadline, Breaker* breaker) {
+                         runtime::Time deadline, AbortSignal* abort_signal) {
     HAMSTER_ASSERT(!addresses.empty());
     alternate_families(&addresses);
     std::string reasons;
@@ -71,7 +71,7 @@ Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> address
         const bool is_last = i + 1 == addresses.size();
         const runtime::Time end =
             is_last ? deadline : std::min(deadline, world->clock.now() + kTimePerAddress);
-        auto connected = co_await connect_to(world, addresses[i], end, breaker);
+        auto connected = co_await connect_to(world, addresses[i], end, abort_signal);
         if (connected) co_return connected;
         const Error& error = connected.error();
         reasons += reasons.empty() ? "" : "; ";
@@ -81,10 +81,11 @@ Task<Dialed> connect_any(runtime::World* world, std::vector<std::string> address
     co_return fail(Code::kUnavailable, reasons);
 }
 
-Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline, Breaker* breaker,
-                  AddressGuard guard) {
-    const runtime::Time found_by =
-        breaker == nullptr ? deadline : std::min(deadline, world->clock.now() + kBreakableLookup);
+Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline,
+                  AbortSignal* abort_signal, AddressGuard guard) {
+    const runtime::Time found_by = abort_signal == nullptr
+                                       ? deadline
+                                       : std::min(deadline, world->clock.now() + kBreakableLookup);
     CO_TRY_ASSIGN(auto addresses,
                   co_await world->network.resolve(origin.host, origin.port, found_by));
     if (guard) {
@@ -92,15 +93,15 @@ Task<Dialed> dial(runtime::World* world, Origin origin, runtime::Time deadline, 
         std::erase_if(addresses, [&guard](const std::string& one) { return !guard(one); });
         if (addresses.empty()) co_return std::unexpected(first.error());
     }
-    auto connected = co_await connect_any(world, std::move(addresses), deadline, breaker);
+    auto connected = co_await connect_any(world, std::move(addresses), deadline, abort_signal);
     co_return connected;
 }
 
 Task<Dialed> dial_through(runtime::World* world, Proxy proxy, Origin origin, runtime::Time deadline,
-                          Breaker* breaker) {
-    CO_TRY_ASSIGN(auto connected, co_await dial(world, proxy.origin, deadline, breaker));
+                          AbortSignal* abort_signal) {
+    CO_TRY_ASSIGN(auto connected, co_await dial(world, proxy.origin, deadline, abort_signal));
     Connection connection(std::move(connected));
-    if (breaker != nullptr) connection.keep_watch(breaker->watch(&connection.stream()));
+    if (abort_signal != nullptr) connection.keep_watch(abort_signal->watch(&connection.stream()));
     connection.stream().set_deadline(deadline);
     const std::string head = fmt::format(
         "CONNECT {0} HTTP/1.1\r\nHost: {0}\r\nUser-Agent: hamster\r\n{1}\r\n",

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "access/values.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 
 namespace hamster::http {
@@ -73,7 +73,8 @@ Proxies Proxies::from(const std::function<const char*(const char*)>& variable) {
     const auto first_of = [&variable](const char* lower, const char* upper) {
         for (const char* name : {lower, upper}) {
             const char* const value = variable(name);
-            if (value != nullptr && *value != '\0') return std::string(base::without_blanks(value));
+            if (value != nullptr && *value != '\0')
+                return std::string(base::trim_whitespace(value));
         }
         return std::string();
     };

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "http/answer_parser.h"
 #include "http/proxy.h"
+#include "http/response_parser.h"
 #include "http/url.h"
 #include "runtime/world.h"
 
@@ -44,12 +44,12 @@ struct Request {
     std::string body;
     BodySource* source = nullptr;  // instead of `body`; outlives the call
     // The request is idempotent, so it may be sent twice. GET and HEAD need not set this.
-    bool is_repeatable = false;
+    bool is_idempotent = false;
     Redirects redirects = Redirects::kNone;
     // For the whole request, from the name lookup to the last byte of the last response.
     runtime::Time deadline = runtime::Time::never();
     // The timeout of each step: connecting, sending a piece, and receiving the head or a piece.
-    runtime::Micros patience = std::chrono::seconds(30);
+    runtime::Micros step_timeout = std::chrono::seconds(30);
 
     [[nodiscard]] bool only_reads() const { return method == "GET" || method == "HEAD"; }
 };

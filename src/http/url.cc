@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "access/values.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::http {
 

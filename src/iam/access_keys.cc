@@ -34,7 +34,7 @@ Outcome<> create_access_key(Call& call) {
     if (keys.size() >= kMaxKeysOfUser) {
         return refuse(kLimitExceeded, "Cannot exceed quota for AccessKeysPerUser: 2");
     }
-    const KeyPair pair = call.keys->lasting_pair();
+    const KeyPair pair = call.keys->long_term_pair();
     proto::Credential key = call.keys->sealed(pair, call.subject.id());
     key.set_created_ms(call.now_ms);
     const s3::Rights& who = rights_of(*call.who);

@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::iam {
 
@@ -105,7 +105,7 @@ Outcome<std::vector<proto::Credential>> Call::keys_of_subject() const {
     return found;
 }
 
-Outcome<> Call::authorize(const s3::Rights& rights, s3::QueryQuestion question,
+Outcome<> Call::authorize(const s3::Rights& rights, s3::IamAuthzRequest question,
                           const Entity& resource) const {
     add_tag_facts(&question.facts, "aws:resourcetag", resource.tags());
     add_tag_facts(&question.facts, "iam:resourcetag", resource.tags());

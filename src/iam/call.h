@@ -49,7 +49,7 @@ struct Call {
 
     // Fails with AccessDenied unless `rights` allow the action. Policy conditions also see the tags
     // of `resource`.
-    [[nodiscard]] Outcome<> authorize(const s3::Rights& rights, s3::QueryQuestion question,
+    [[nodiscard]] Outcome<> authorize(const s3::Rights& rights, s3::IamAuthzRequest question,
                                       const Entity& resource) const;
 
     // Returns the indexes in `names` of the page that the parameters Marker and MaxItems select,

@@ -6,9 +6,9 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "iam/giving.h"
 #include "iam/key_origins.h"
-#include "iam/namesakes.h"
+#include "iam/privilege_escalation.h"
+#include "iam/stale_grants.h"
 
 namespace hamster::iam {
 
@@ -39,15 +39,16 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
         auto view = co_await group->view();
         CO_TRY(view);
         proto::Command command;
-        std::optional<Newcomer> heir;  // it would inherit grants to an earlier holder of its name
+        std::optional<NewPrincipal>
+            heir;  // it would inherit grants to an earlier holder of its name
         std::string note;
         auto work = [&plan, &view, &command, &heir, &note, by]() -> Outcome<> {
             TRY(plan(*view, &command));
-            TRY(check_giving(*view, by, command));
+            TRY(check_privilege_escalation(*view, by, command));
             TRY_ASSIGN(note, note_on_made_keys(*view, command.change_access()));
-            TRY_ASSIGN(auto newcomer, newcomer_in(*view, command));
+            TRY_ASSIGN(auto newcomer, new_principal_in(*view, command));
             if (!newcomer) return {};
-            TRY_ASSIGN(const auto grants, old_grants(*view, *newcomer));
+            TRY_ASSIGN(const auto grants, find_stale_grants(*view, *newcomer));
             if (!grants.empty()) heir = std::move(newcomer);
             return {};
         };
@@ -60,7 +61,7 @@ runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool,
         if (command.body_case() == proto::Command::BODY_NOT_SET) co_return Outcome<>{};
         if (command.has_change_access()) {
             if (heir) {
-                CO_TRY(co_await end_old_grants(group, pool, *view, std::move(*heir)));
+                CO_TRY(co_await revoke_stale_grants(group, pool, *view, std::move(*heir)));
             }
             CO_TRY_ASSIGN(*command.mutable_change_access()->mutable_revision(),
                           view->access_revision());

@@ -1,8 +1,8 @@
 // Commits a change to users, keys or policies with optimistic concurrency. It plans the change from
 // a view of the metadata, proposes it, and plans again if another change came in between. So every
 // rule that the plan has checked still holds when the command is applied. It also checks each
-// change for privilege escalation (giving.h), and revokes stale grants to a reused name
-// (namesakes.h). It runs on any event loop.
+// change for privilege escalation (privilege_escalation.h), and revokes stale grants to a reused
+// name (stale_grants.h). It runs on any event loop.
 #pragma once
 
 #include <functional>
@@ -18,7 +18,8 @@ using Plan = std::function<Outcome<>(const meta::View& view, proto::Command* com
 
 // The plan runs on `pool`, so it may read all users and keys. With a null `pool` it runs on this
 // event loop, and may read only a few rows. `by` is the caller, who may not grant an admin action
-// that they lack (giving.h). It is null for the control socket and for the node itself.
+// that they lack (privilege_escalation.h). It is null for the control socket and for the node
+// itself.
 runtime::Task<Outcome<>> change(meta::Group* group, runtime::BlockingPool* pool, Plan plan,
                                 const s3::Identity* by = nullptr);
 

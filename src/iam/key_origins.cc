@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/schema/level.h"
 #include "meta/view/deleted_keys.h"
 #include "s3/auth/rights.h"
@@ -15,7 +15,7 @@ namespace hamster::iam {
 namespace {
 
 // Empty for a web token and for the control socket, which have no key.
-std::string lasting_key_of(const s3::Identity* by) {
+std::string long_term_key_of(const s3::Identity* by) {
     if (by == nullptr) return {};
     const bool is_temporary = by->rights != nullptr && by->rights->is_temporary;
     return is_temporary ? by->rights->parent_key : by->access_key_id;
@@ -45,7 +45,7 @@ Result<void> note_new_secret(const meta::View& view, const KeyMaker& keys, const
     if (level.level() < meta::kTracksMakersFrom) return {};
     TRY_ASSIGN(const bool is_revoked, was_revoked(view, keys, pair));
     now_ms = std::max(now_ms, key->stopped_ms());
-    key->set_made_by(lasting_key_of(by));
+    key->set_made_by(long_term_key_of(by));
     key->set_secret_since_ms(is_revoked ? 0 : now_ms);
     if (is_revoked) key->set_stopped_ms(now_ms);
     return {};
@@ -53,7 +53,7 @@ Result<void> note_new_secret(const meta::View& view, const KeyMaker& keys, const
 
 Result<std::vector<proto::Credential>> keys_made_by(const meta::View& view,
                                                     const std::set<std::string>& makers) {
-    TRY_ASSIGN(std::vector<proto::Credential> keys, view.lasting_credentials());
+    TRY_ASSIGN(std::vector<proto::Credential> keys, view.long_term_credentials());
     TRY_ASSIGN(auto made, meta::deleted_keys_by_maker(view));
     for (const proto::Credential& key : keys) made.emplace(key.made_by(), key.access_key_id());
     // An id can be used again, so this may name the keys of an earlier one too, but never too few.

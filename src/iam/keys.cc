@@ -5,7 +5,7 @@
 
 #include "base/encoding.h"
 #include "crypto/digest.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::iam {
@@ -41,13 +41,13 @@ std::string KeyMaker::new_id() const {
     return std::string(id.view());
 }
 
-KeyPair KeyMaker::lasting_pair() const {
+KeyPair KeyMaker::long_term_pair() const {
     return {random_text(random, kIdAlphabet, kAccessKeyIdChars),
             random_text(random, kSecretAlphabet, kSecretChars)};
 }
 
 KeyPair KeyMaker::temporary_pair(std::uint64_t expires_ms) const {
-    KeyPair pair = lasting_pair();
+    KeyPair pair = long_term_pair();
     const std::string prefix = meta::temporary_key_prefix(expires_ms);
     pair.access_key_id.replace(0, prefix.size(), prefix);
     return pair;
@@ -71,7 +71,7 @@ std::string session_token(std::string_view secret_access_key) {
         crypto::hmac_sha256(base::as_bytes(secret_access_key), base::as_bytes(kPurpose))));
 }
 
-std::uint64_t root_print(std::string_view secret_of_root) {
+std::uint64_t root_fingerprint(std::string_view secret_of_root) {
     constexpr std::string_view kPurpose = "print of root";
     const std::string sum =
         crypto::hmac_sha256(base::as_bytes(secret_of_root), base::as_bytes(kPurpose));

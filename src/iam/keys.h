@@ -24,7 +24,7 @@ struct KeyMaker {
     const crypto::SecretRing* secrets;
 
     [[nodiscard]] std::string new_id() const;  // of an entity
-    [[nodiscard]] KeyPair lasting_pair() const;
+    [[nodiscard]] KeyPair long_term_pair() const;
     [[nodiscard]] KeyPair temporary_pair(std::uint64_t expires_ms) const;
     // As it is stored: the secret is sealed under the present cluster secret.
     [[nodiscard]] proto::Credential sealed(const KeyPair& pair, std::string_view user_id) const;
@@ -35,7 +35,7 @@ struct KeyMaker {
 std::string session_token(std::string_view secret_access_key);
 
 // Returns a fingerprint of root's secret key, by which s3::Identity tells root's secrets apart.
-std::uint64_t root_print(std::string_view secret_of_root);
+std::uint64_t root_fingerprint(std::string_view secret_of_root);
 // Returns the value in proto::KeySession that ties a temporary key to root's secret with this
 // fingerprint. Without the temporary key's secret, it reveals nothing about root's.
 std::string root_mark(std::string_view secret_access_key, std::uint64_t print);

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "iam/entities.h"
 #include "iam/entity_xml.h"
 #include "s3/auth/built_in_policies.h"

@@ -1,6 +1,6 @@
 // The IAM operations on managed policies and their versions. A managed policy exists on its own,
-// and can be attached to users, groups and roles (held_policies.h). As in AWS, it has up to five
-// versions, of which the default one is in force. Each function is a handler in the table of
+// and can be attached to users, groups and roles (identity_policies.h). As in AWS, it has up to
+// five versions, of which the default one is in force. Each function is a handler in the table of
 // operations.h, which has authorized the request and put the policy in `call.subject`.
 #pragma once
 

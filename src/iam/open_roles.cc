@@ -4,7 +4,7 @@
 
 #include "access/mistakes.h"
 #include "access/policy.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/auth/principals.h"
 
 namespace hamster::iam {
@@ -21,7 +21,7 @@ bool is_open_to_provider(std::string_view trust_policy, std::string_view provide
     return std::ranges::any_of(policy->statements, [&](const access::Statement& one) {
         return one.effect == access::Effect::kAllow && one.covers[*by_token] &&
                (one.not_principal || std::ranges::any_of(one.principals, names_it)) &&
-               std::ranges::none_of(one.conditions, access::chooses_people);
+               std::ranges::none_of(one.conditions, access::restricts_subjects);
     });
 }
 

@@ -6,7 +6,7 @@
 #include "iam/entities.h"
 #include "iam/entity_xml.h"
 #include "iam/groups.h"
-#include "iam/held_policies.h"
+#include "iam/identity_policies.h"
 #include "iam/managed_policies.h"
 #include "iam/parameters.h"
 #include "iam/policy_names.h"
@@ -20,7 +20,7 @@ namespace hamster::iam {
 
 namespace {
 
-using enum About;
+using enum SubjectLookup;
 
 Outcome<> no_login_profile(Call& call) {
     return refuse(kNoSuchEntity,
@@ -124,7 +124,7 @@ constexpr Operation kOperations[] = {
 
 // Conditions see only what the operation uses: else a parameter could be sent just to meet them.
 Outcome<> authorize_operation(const Operation& operation, const Call& call, std::string resource) {
-    s3::QueryQuestion question{"iam:" + std::string(operation.name), std::move(resource)};
+    s3::IamAuthzRequest question{"iam:" + std::string(operation.name), std::move(resource)};
     if (operation.about == kNew || operation.run == tag_entity) {
         TRY_ASSIGN(const Pairs tags, call.tags());
         add_tag_facts(&question.facts, "aws:requesttag", tags);

@@ -12,7 +12,7 @@
 namespace hamster::iam {
 
 // How an operation finds the entity on which it acts.
-enum class About : std::uint8_t {
+enum class SubjectLookup : std::uint8_t {
     kNew,      // an entity that it creates
     kNamed,    // an existing entity that the request names
     kCaller,   // the same, or the caller if the request names none
@@ -24,14 +24,14 @@ enum class About : std::uint8_t {
 
 struct Operation {
     std::string_view name;
-    About about;
+    SubjectLookup about;
     Entity::Kind kind;
     Outcome<> (*run)(Call& call);
     // If `run` is null: the name of the XML list to return empty, because Hamster has no such
     // things.
     std::string_view empty_list = {};
     [[nodiscard]] bool is_of_sts() const {
-        return about == About::kSession || about == About::kToken;
+        return about == SubjectLookup::kSession || about == SubjectLookup::kToken;
     }
     // Of an operation of IAM.
     [[nodiscard]] bool only_reads() const {

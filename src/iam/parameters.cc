@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::iam {
 

@@ -25,7 +25,7 @@ constexpr std::size_t kMaxWaiting = 32;
 Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::World* world,
                                          std::string url) {
     if (!*fetch) co_return fail(Code::kUnavailable, "this node sends no requests");
-    ProviderQuestion question{.url = url};
+    ProviderHttpRequest question{.url = url};
     CO_TRY_ASSIGN(auto answer, co_await (*fetch)(world, std::move(question)));
     if (answer.status == 200) co_return std::move(answer.body);
     co_return fail(Code::kUnavailable, fmt::format("{} answers {}", url, answer.status));
@@ -91,7 +91,7 @@ Task<void> ProviderKeys::refresh(Known* known, std::string issuer) {
     --known->waiting;
 }
 
-Task<Result<std::vector<crypto::WebKey>>> ProviderKeys::ask(std::string issuer) {
+Task<Result<std::vector<crypto::JsonWebKey>>> ProviderKeys::ask(std::string issuer) {
     CO_TRY_ASSIGN(auto configuration,
                   co_await fetch_document(&fetch_, world_, configuration_url(issuer)));
     CO_TRY_ASSIGN(const std::string url, key_set_url(configuration, issuer));

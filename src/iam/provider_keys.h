@@ -17,18 +17,18 @@
 
 namespace hamster::iam {
 
-struct ProviderQuestion {
+struct ProviderHttpRequest {
     std::string url;
     std::string form = {};           // not empty: it is a POST, and follows no redirect
     std::string authorization = {};  // the value of this header; then no redirect is followed
 };
-struct ProviderAnswer {
+struct ProviderHttpResponse {
     int status = 0;
     std::string body;
 };
 // Sends one HTTP request, with a timeout. If the function is empty, no provider can be reached.
-using Fetch =
-    std::function<runtime::Task<Result<ProviderAnswer>>(runtime::World*, ProviderQuestion)>;
+using Fetch = std::function<runtime::Task<Result<ProviderHttpResponse>>(runtime::World*,
+                                                                        ProviderHttpRequest)>;
 
 // The body of a GET that was answered with 200. `fetch` outlives the task.
 runtime::Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::World* world,
@@ -48,7 +48,7 @@ class ProviderKeys {
 
   private:
     struct Known {
-        std::vector<crypto::WebKey> keys;
+        std::vector<crypto::JsonWebKey> keys;
         runtime::Time got;
         std::optional<runtime::Time> asked;
         bool has_failed = false;  // the last time
@@ -56,7 +56,7 @@ class ProviderKeys {
         runtime::Semaphore asking{1};
     };
     runtime::Task<void> refresh(Known* known, std::string issuer);
-    runtime::Task<Result<std::vector<crypto::WebKey>>> ask(std::string issuer);
+    runtime::Task<Result<std::vector<crypto::JsonWebKey>>> ask(std::string issuer);
 
     runtime::World* world_;
     Fetch fetch_;

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "access/mistakes.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "iam/policy_names.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/principals.h"
@@ -160,7 +160,7 @@ Outcome<> check_name_is_free(const meta::View& view, const Entity& entity) {
     return {};
 }
 
-Outcome<> check_room_for(Entity::Kind kind, std::size_t present) {
+Outcome<> check_entity_quota(Entity::Kind kind, std::size_t present) {
     if (present < kMaxOfKind) return {};
     return over_quota(word_of(kind) + " entities", kMaxOfKind);
 }
@@ -173,16 +173,16 @@ Outcome<> check_place(const meta::View& view, const Entity& entity) {
     TRY_ASSIGN(const auto same, view.entity_by_id(entity.id()));
     if (user || same) return {};
     TRY_ASSIGN(const std::size_t count, view.count_entities(entity.kind()));
-    return check_room_for(entity.kind(), count);
+    return check_entity_quota(entity.kind(), count);
 }
 
-std::size_t room_for_inline(Entity::Kind kind) {
+std::size_t inline_policy_quota(Entity::Kind kind) {
     if (kind == Entity::USER) return access::kMostOfUserPolicies;
     return kind == Entity::GROUP ? access::kMostOfGroupPolicies : access::kMostOfRolePolicies;
 }
 
 Outcome<> check_inline_policies(const Entity& holder) {
-    const std::size_t room = room_for_inline(holder.kind());
+    const std::size_t room = inline_policy_quota(holder.kind());
     std::string all;
     for (const proto::Pair& policy : holder.inline_policies()) all += policy.value();
     if (all.size() <= access::kMostOfDocument &&

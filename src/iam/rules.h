@@ -47,9 +47,9 @@ Outcome<> check_place(const meta::View& view, const Entity& entity);
 // The two parts of that check, for a caller that creates many entities and counts them itself.
 // `present` is the number of entities of this kind.
 Outcome<> check_name_is_free(const meta::View& view, const Entity& entity);
-Outcome<> check_room_for(Entity::Kind kind, std::size_t present);
+Outcome<> check_entity_quota(Entity::Kind kind, std::size_t present);
 // In bytes without blanks, for all inline policies of a user, group or role together.
-std::size_t room_for_inline(Entity::Kind kind);
+std::size_t inline_policy_quota(Entity::Kind kind);
 // Fails with LimitExceeded if the inline policies are too large together.
 Outcome<> check_inline_policies(const Entity& holder);
 Outcome<access::Policy> check_document(std::string_view document, access::PolicyKind kind,

@@ -2,11 +2,11 @@
 
 #include "base/encoding.h"
 #include "iam/change.h"
-#include "iam/logged.h"
 #include "iam/operations.h"
+#include "iam/request_logging.h"
 #include "iam/stops.h"
-#include "meta/replica/on_behalf.h"
-#include "s3/audit/notes.h"
+#include "meta/replica/attributing_group.h"
+#include "s3/audit/records.h"
 #include "s3/trace/trace.h"
 
 namespace hamster::iam {
@@ -130,7 +130,7 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
                                           const Operation* operation,
                                           std::optional<WebToken>* token_out) {
     std::optional<WebToken>& token = *token_out;
-    if (operation->about == About::kToken) {
+    if (operation->about == SubjectLookup::kToken) {
         CO_TRY_ASSIGN(token, co_await verified_token(query));
     } else {
         CO_TRY(check_signed(*query, *operation));
@@ -165,10 +165,10 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
         resumed_ms = resumes_at(*command);
         return {};
     };
-    meta::OnBehalf asked(
+    meta::AttributingGroup asked(
         group, caller_of_query(*query, *operation, token ? &*token : nullptr, *context_, true));
     CO_TRY(co_await change(&asked, pool, std::move(plan), &query->identity()));
-    co_await outwait_stop(&context_->world->clock, resumed_ms);
+    co_await wait_until_after_stop(&context_->world->clock, resumed_ms);
     if (!operation->is_of_sts() || done.new_access_key.empty()) co_return done;
     // A key that was revoked meanwhile may be back under its id, with another secret. The temporary
     // key would then work, so nobody gets it.

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/schema/level.h"
 #include "s3/auth/built_in_policies.h"
 
@@ -88,7 +88,8 @@ Outcome<> issue(Call& call, const s3::Rights& who, proto::KeySession session,
     const KeyPair pair = call.keys->temporary_pair(expires_ms);
     if (who.person.is_zero() && !session.parent_key().empty()) {
         // The secret that the request was verified with: root may have another one by now.
-        session.set_root_mark(root_mark(pair.secret_access_key, call.query->identity().root_print));
+        session.set_root_mark(
+            root_mark(pair.secret_access_key, call.query->identity().root_fingerprint));
     }
     TRY_ASSIGN(const proto::Level level, call.view->level());
     if (level.level() < meta::kTracesSessionsFrom) forget_trace(&session);

@@ -29,7 +29,7 @@ std::uint64_t resumes_at(const proto::Command& command) {
     return std::max(user.stopped_ms(), key.stopped_ms());
 }
 
-runtime::Task<void> outwait_stop(runtime::Clock* clock, std::uint64_t stopped_ms) {
+runtime::Task<void> wait_until_after_stop(runtime::Clock* clock, std::uint64_t stopped_ms) {
     constexpr std::uint64_t kLongestWaitMs = 2000;  // the clock of this node may be far behind
     const std::uint64_t until_ms = (stopped_ms / 1000 + 1) * 1000;
     const std::uint64_t now_ms = clock->unix_ms();

@@ -23,6 +23,6 @@ Outcome<> plan_key_status(const meta::View& view, const proto::Credential& key, 
 std::uint64_t resumes_at(const proto::Command& command);
 // Presigned URLs are dated in seconds, and those from the second of a stop are invalid. This waits
 // for the next second, so that a URL that is signed after the response works.
-runtime::Task<void> outwait_stop(runtime::Clock* clock, std::uint64_t stopped_ms);
+runtime::Task<void> wait_until_after_stop(runtime::Clock* clock, std::uint64_t stopped_ms);
 
 }  // namespace hamster::iam

@@ -6,13 +6,13 @@
 #include <utility>
 
 #include "access/minio_forms.h"
-#include "access/minio_meaning.h"
-#include "base/letters.h"
+#include "access/minio_semantics.h"
+#include "base/ascii_case.h"
 #include "iam/provider_keys.h"
 #include "iam/sessions.h"
 #include "iam/token_rules.h"
 #include "meta/schema/level.h"
-#include "meta/view/following.h"
+#include "meta/view/site_settings.h"
 #include "s3/auth/access_check.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -55,9 +55,9 @@ Outcome<KeySession> named_session(const Call& call, KeySession::Kind kind) {
 
 // Else a request for a version would get past a Deny of s3:GetObject.
 Outcome<> give_minio_meaning(const access::Policy& sent, KeySession* session) {
-    if (const std::string why = access::why_not_as_in_minio(sent); !why.empty())
+    if (const std::string why = access::minio_incompatibility(sent); !why.empty())
         return refuse(kMalformedPolicyDocument, why);
-    session->set_policy(access::with_minio_meaning(session->policy()));
+    session->set_policy(access::with_minio_semantics(session->policy()));
     TRY(check_document(session->policy(), access::PolicyKind::kSession, access::kMostOfDocument));
     return {};
 }
@@ -91,7 +91,7 @@ Outcome<> narrow(const Call& call, const Pairs& tags, KeySession* session) {
     return {};
 }
 
-Outcome<> authorize_with_tags(const Call& call, const s3::Rights& who, s3::QueryQuestion question,
+Outcome<> authorize_with_tags(const Call& call, const s3::Rights& who, s3::IamAuthzRequest question,
                               const Pairs& tags) {
     add_tag_facts(&question.facts, "aws:requesttag", tags);
     TRY(call.authorize(who, question, call.subject));
@@ -120,7 +120,7 @@ Outcome<> assume(Call& call, const s3::Rights& who, KeySession session, std::str
     const auto trust = role && !is_hidden
                            ? call.context->policies.find(role->trust_policy(), nobody.kind)
                            : nullptr;
-    s3::QueryQuestion question{
+    s3::IamAuthzRequest question{
         std::move(permission),
         role ? s3::arn_of(*role) : arn,
         {{"sts:rolesessionname", session.name()}, {"sts:durationseconds", std::to_string(seconds)}},
@@ -291,7 +291,8 @@ Outcome<> assume_role(Call& call) {
     const s3::Rights& who = rights_of(*call.who);
     if (who.kind == CallerKind::kFederatedUser)
         return refuse(kAccessDenied, "A federated user cannot assume a role.");
-    // Whoever gives rights must be able to see who can reach them: gifts_of() follows only roles.
+    // Whoever gives rights must be able to see who can reach them: grantable_admin_actions()
+    // follows only roles.
     if (who.parent_arn.starts_with(fmt::format("arn:aws:iam::{}:oidc-provider/", s3::kAccount))) {
         return refuse(kAccessDenied, "The key of a token without a role cannot assume a role.");
     }

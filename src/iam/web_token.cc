@@ -8,8 +8,8 @@
 #include <set>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "iam/rules.h"
 
 namespace hamster::iam {
@@ -146,7 +146,7 @@ Outcome<WebToken> parse_web_token(std::string_view text) {
     token.subject = text_in(claims, "sub");
     token.not_before_s = number_in(claims, "nbf");
     token.expires_s = number_in(claims, "exp");
-    if (!crypto::is_web_algorithm(token.algorithm) || header.contains("crit")) {
+    if (!crypto::is_jwt_algorithm(token.algorithm) || header.contains("crit")) {
         return refuse(kInvalidIdentityToken,
                       "The token must be signed with RS256, RS384, RS512, ES256, ES384 or ES512.");
     }
@@ -194,10 +194,10 @@ s3::SentFacts claims_for_conditions(const WebToken& token) {
     return facts;
 }
 
-Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text) {
+Result<std::vector<crypto::JsonWebKey>> parse_key_set(std::string_view text) {
     json::object set = object_in(text);
     if (!set["keys"].is_array()) set["keys"].emplace_array();
-    std::vector<crypto::WebKey> out;
+    std::vector<crypto::JsonWebKey> out;
     for (const json::value& value : set["keys"].get_array()) {
         const json::object* key = value.if_object();
         if (key == nullptr || text_in(*key, "use") == "enc" || out.size() == kMaxWebKeys) continue;
@@ -225,10 +225,10 @@ Result<std::string> key_set_url(std::string_view configuration, std::string_view
     return fail(Code::kInvalid, "its jwks_uri is not one with https");
 }
 
-bool is_signed_by(const WebToken& token, const std::vector<crypto::WebKey>& keys) {
-    return std::ranges::any_of(keys, [&](const crypto::WebKey& key) {
+bool is_signed_by(const WebToken& token, const std::vector<crypto::JsonWebKey>& keys) {
+    return std::ranges::any_of(keys, [&](const crypto::JsonWebKey& key) {
         return (token.key_id.empty() || key.id.empty() || key.id == token.key_id) &&
-               crypto::verify_web_signature(key, token.algorithm, token.signed_text,
+               crypto::verify_jwt_signature(key, token.algorithm, token.signed_text,
                                             token.signature);
     });
 }

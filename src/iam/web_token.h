@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "crypto/web_signature.h"
+#include "crypto/jwt_signature.h"
 #include "iam/fault.h"
 #include "proto/records.pb.h"
 #include "s3/auth/rights.h"
@@ -43,12 +43,12 @@ Outcome<s3::SentFacts> claims_in(std::string_view text);
 s3::SentFacts claims_for_conditions(const WebToken& token);
 
 // Returns the signing keys of a JWK set. Fails with kInvalid if there is none.
-Result<std::vector<crypto::WebKey>> parse_key_set(std::string_view text);
+Result<std::vector<crypto::JsonWebKey>> parse_key_set(std::string_view text);
 // Reads `jwks_uri` from /.well-known/openid-configuration. Fails with kInvalid if the document
 // names another issuer, or the URL is neither HTTPS nor at the issuer's origin.
 Result<std::string> key_set_url(std::string_view configuration, std::string_view issuer);
 
-bool is_signed_by(const WebToken& token, const std::vector<crypto::WebKey>& keys);
+bool is_signed_by(const WebToken& token, const std::vector<crypto::JsonWebKey>& keys);
 // Whether `audience` is one of the provider's audiences, or the client id of the web console.
 bool accepts_audience(const proto::Entity& provider, std::string_view audience);
 // Checks that the token is valid now and has an accepted audience, and returns that audience.

@@ -26,7 +26,7 @@ std::string log_format(const Spec& spec, const char* what) {
     return spec.name + (spec.subject.empty() ? " " : " {0} ") + what;
 }
 
-bool has_stalled(const Spec& spec, const Tracker& tracker, Time now) {
+bool has_stalled(const Spec& spec, const ProgressTracker& tracker, Time now) {
     return tracker.still_for(now) >= kStallsAfter && !(spec.has_own_alarm && tracker.has_failed());
 }
 
@@ -46,33 +46,36 @@ Task<bool> Job::pause(Micros time) const {
     co_return goes_on();
 }
 
-void Job::track(const std::function<void(Tracker&, Time)>& change) {
+void Job::track(const std::function<void(ProgressTracker&, Time)>& change) {
     const std::scoped_lock lock(mutex_);
     const bool had_failed = tracker_.has_failed();
     change(tracker_, control_->clock.now());
     if (had_failed && !tracker_.has_failed() && goes_on() && !spec_.is_chore) {
-        LOG_INFO(room_, fmt::runtime(log_format(spec_, "works again")), spec_.subject);
+        LOG_INFO(module_name_, fmt::runtime(log_format(spec_, "works again")), spec_.subject);
     }
 }
 
-void Job::advance() { track(&Tracker::note_advance); }
+void Job::advance() { track(&ProgressTracker::note_advance); }
 
 void Job::report(Progress progress) {
-    track([&](Tracker& tracker, Time now) { tracker.note_progress(now, std::move(progress)); });
+    track([&](ProgressTracker& tracker, Time now) {
+        tracker.note_progress(now, std::move(progress));
+    });
 }
 
 void Job::wait_for(std::string what) {
-    track([&](Tracker& tracker, Time now) { tracker.note_wait(now, std::move(what)); });
+    track([&](ProgressTracker& tracker, Time now) { tracker.note_wait(now, std::move(what)); });
 }
 
 void Job::note_error(std::string text) {
     if (!goes_on()) return;  // what a stop interrupts has not failed
     bool is_news = false;
-    track([&](Tracker& tracker, Time now) { is_news = tracker.note_error(now, text); });
+    track([&](ProgressTracker& tracker, Time now) { is_news = tracker.note_error(now, text); });
     if (!is_news) return;
     // Each election makes chores fail for a moment.
     const base::LogLevel level = spec_.is_chore ? base::LogLevel::kInfo : base::LogLevel::kWarn;
-    base::log(level, room_, fmt::runtime(log_format(spec_, "fails: {1}")), spec_.subject, text);
+    base::log(level, module_name_, fmt::runtime(log_format(spec_, "fails: {1}")), spec_.subject,
+              text);
 }
 
 void Job::wake() {
@@ -90,8 +93,8 @@ void Job::end() { stop_.request(); }
 
 // Called repeatedly while the node is not the leader, because a pause() on another loop may miss
 // one call.
-void Job::lose_turn() {
-    has_turn_ = false;
+void Job::lose_leadership() {
+    may_run_ = false;
     if (has_stepped_) wake();
 }
 
@@ -107,7 +110,7 @@ Status Job::status() const {
                   spec_.subject,
                   spec_.who,
                   spec_.is_chore,
-                  room_};
+                  module_name_};
     status.is_stalled = has_stalled(spec_, tracker_, control_->clock.now());
     status.is_of_disk = spec_.is_of_disk;
     return status;
@@ -119,14 +122,14 @@ Task<void> Job::run(std::function<bool()> leads) {
     while (true) {
         co_await stop_.sleep(&control_->clock, is_woken_ ? Micros(0) : rest);
         is_woken_ = false;
-        if (spec_.who == Who::kLeader && !leads()) has_turn_ = false;
+        if (spec_.who == RunsOn::kLeader && !leads()) may_run_ = false;
         if (!goes_on()) co_await resign();
         if (stop_.is_requested()) break;
-        has_turn_ = spec_.who == Who::kEachNode || leads();
+        may_run_ = spec_.who == RunsOn::kEachNode || leads();
         rest = spec_.every;
         const std::uint64_t asked = asked_;
         has_more_ = false;
-        if (has_turn_) rest = co_await take_step();
+        if (may_run_) rest = co_await take_step();
         if (!has_more_) answered_ = asked;
         caught_up_.notify_all();
     }
@@ -137,12 +140,12 @@ Task<void> Job::run(std::function<bool()> leads) {
 
 Task<Micros> Job::take_step() {
     has_stepped_ = true;
-    track(&Tracker::begin_step);
+    track(&ProgressTracker::begin_step);
     const Time begun = control_->clock.now();
     Step step = loop_ == control_ ? spec_.step(this)
                                   : runtime::run_on(loop_->executor, call_step(&spec_, this));
     Result<Next> next = co_await std::move(step);
-    track([](Tracker& tracker, Time) { tracker.end_step(); });
+    track([](ProgressTracker& tracker, Time) { tracker.end_step(); });
     co_return settle(std::move(next), control_->clock.now() - begun);
 }
 
@@ -156,14 +159,14 @@ Micros Job::settle(Result<Next> next, Micros took) {
     failed_steps_ = 0;
     switch (next->kind) {
         case Next::Kind::kIdle:
-            track([](Tracker& tracker, Time) { tracker.note_idle(); });
+            track([](ProgressTracker& tracker, Time) { tracker.note_idle(); });
             break;
         case Next::Kind::kMore:
             has_more_ = true;
             advance();
             return next->rest.value_or(std::clamp(took, kShortestRest, kLongestRest));
         case Next::Kind::kBusy:
-            track(&Tracker::note_work);
+            track(&ProgressTracker::note_work);
             break;
         case Next::Kind::kWaits:
             wait_for(std::move(next->what));
@@ -180,7 +183,7 @@ Task<void> Job::resign() {
     if (spec_.resign) co_await runtime::run_on(loop_->executor, call_resign(&spec_));
     has_stepped_ = false;
     failed_steps_ = 0;
-    track([](Tracker& tracker, Time) { tracker.note_idle(); });
+    track([](ProgressTracker& tracker, Time) { tracker.note_idle(); });
 }
 
 }  // namespace hamster::jobs

@@ -20,7 +20,7 @@
 
 #include "base/result.h"
 #include "jobs/backoff.h"
-#include "jobs/tracker.h"
+#include "jobs/progress_tracker.h"
 #include "runtime/stop.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
@@ -31,7 +31,7 @@ class Job;
 
 // Which nodes run a job. Two nodes may briefly both believe that they are the leader, and a step
 // must tolerate that.
-enum class Who : std::uint8_t { kEachNode, kLeader };
+enum class RunsOn : std::uint8_t { kEachNode, kLeader };
 
 // The outcome of a step that did not fail.
 struct Next {
@@ -63,7 +63,7 @@ struct Spec {
     // Distinguishes jobs with the same name, such as one per webhook or replication link. Never an
     // object key.
     std::string subject = {};
-    Who who = Who::kEachNode;
+    RunsOn who = RunsOn::kEachNode;
     // A routine job that keeps the node itself running and has no progress to show. It is listed
     // only on request, or when it is in trouble.
     bool is_chore = false;
@@ -83,10 +83,10 @@ struct Spec {
     bool is_of_disk = false;
 };
 
-struct Status : Standing {
+struct Status : JobActivity {
     std::string name;
     std::string subject;
-    Who who = Who::kEachNode;
+    RunsOn who = RunsOn::kEachNode;
     bool is_chore = false;
     std::string_view room;
     bool is_stalled = false;
@@ -102,7 +102,7 @@ class Job {
 
     // Returns false if the step must return soon, because the job is ending or the node has lost
     // leadership. It stays false until the step and Spec::resign have returned.
-    [[nodiscard]] bool goes_on() const { return has_turn_ && !stop_.is_requested(); }
+    [[nodiscard]] bool goes_on() const { return may_run_ && !stop_.is_requested(); }
     // Sleeps inside a step, and wakes early if goes_on() becomes false. Returns goes_on().
     runtime::Task<bool> pause(runtime::Micros time) const;
 
@@ -138,15 +138,15 @@ class Job {
     runtime::Task<runtime::Micros> take_step();
     runtime::Micros settle(Result<Next> next, runtime::Micros took);
     runtime::Task<void> resign();
-    void lose_turn();
-    void track(const std::function<void(Tracker&, runtime::Time)>& change);
+    void lose_leadership();
+    void track(const std::function<void(ProgressTracker&, runtime::Time)>& change);
 
     runtime::World* control_;
     const Spec spec_;
     runtime::World* loop_;
-    std::string_view room_ = "jobs";
+    std::string_view module_name_ = "jobs";
     runtime::Stop stop_;
-    std::atomic<bool> has_turn_ = true;
+    std::atomic<bool> may_run_ = true;
     std::atomic<bool> has_ended_ = false;
     bool has_stepped_ = false;  // since the job began or last resigned
     bool is_woken_ = false;
@@ -156,7 +156,7 @@ class Job {
     runtime::Signal caught_up_;
     std::uint32_t failed_steps_ = 0;  // in a row
     mutable std::mutex mutex_;        // for the tracker
-    Tracker tracker_;
+    ProgressTracker tracker_;
 };
 
 }  // namespace hamster::jobs

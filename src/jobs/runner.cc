@@ -54,7 +54,7 @@ std::vector<Status> Runner::list() const {
             continue;
         }
         // A step that hangs on a former leader must be seen.
-        if (status.who == Who::kEachNode || leads() || status.is_stalled) {
+        if (status.who == RunsOn::kEachNode || leads() || status.is_stalled) {
             all.push_back(std::move(status));
         }
     }
@@ -77,7 +77,7 @@ std::vector<Status> Runner::stalled(std::size_t most) const {
 
 std::shared_ptr<Job> Group::add(Spec spec) {
     auto job = std::make_shared<Job>(runner_->control_, std::move(spec));
-    job->room_ = room_;
+    job->module_name_ = module_name_;
     if (is_ending()) {
         job->end();
         job->has_ended_ = true;
@@ -90,8 +90,8 @@ std::shared_ptr<Job> Group::add(Spec spec) {
     jobs_.push_back(job);
     const runtime::Executor& control = runner_->control_->executor;
     runtime::spawn(control, gate_, "job", run(job));
-    if (job->spec_.who == Who::kLeader && !std::exchange(follows_leader_, true)) {
-        runtime::spawn(control, gate_, "follow who leads", follow_leader());
+    if (job->spec_.who == RunsOn::kLeader && !std::exchange(watches_leadership_, true)) {
+        runtime::spawn(control, gate_, "follow who leads", watch_leadership());
     }
     return job;
 }
@@ -102,11 +102,11 @@ Task<void> Group::run(std::shared_ptr<Job> job) {
     std::erase(jobs_, job);
 }
 
-Task<void> Group::follow_leader() {
+Task<void> Group::watch_leadership() {
     for (bool goes_on = true; goes_on;) {
         const bool leads = runner_->leads();
         for (const std::shared_ptr<Job>& job : jobs_) {
-            if (!leads && job->spec_.who == Who::kLeader) job->lose_turn();
+            if (!leads && job->spec_.who == RunsOn::kLeader) job->lose_leadership();
         }
         goes_on = co_await stop_.sleep(&runner_->control_->clock, kLookWhoLeadsEvery);
     }

@@ -44,7 +44,8 @@ class Group {
   public:
     // `runner` must outlive the group. `room` is the module name under which errors are logged, and
     // must be a string literal.
-    explicit Group(Runner* runner, std::string_view room = "jobs") : runner_(runner), room_(room) {}
+    explicit Group(Runner* runner, std::string_view room = "jobs")
+        : runner_(runner), module_name_(room) {}
 
     // Starts the job. A job that is added after end() never takes a step.
     std::shared_ptr<Job> add(Spec spec);
@@ -56,12 +57,12 @@ class Group {
 
   private:
     runtime::Task<void> run(std::shared_ptr<Job> job);
-    runtime::Task<void> follow_leader();
+    runtime::Task<void> watch_leadership();
 
     Runner* runner_;
-    std::string_view room_;
+    std::string_view module_name_;
     std::vector<std::shared_ptr<Job>> jobs_;
-    bool follows_leader_ = false;
+    bool watches_leadership_ = false;
     runtime::Stop stop_;
     runtime::Gate gate_;
 };

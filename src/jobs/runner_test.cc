@@ -24,7 +24,7 @@ struct Jobs : ::testing::Test {
         ++resigned;
         co_return;
     }
-    std::shared_ptr<Job> add(Who who = Who::kEachNode) {
+    std::shared_ptr<Job> add(RunsOn who = RunsOn::kEachNode) {
         return group.add({.name = "test",
                           .who = who,
                           .every = 10s,
@@ -179,7 +179,7 @@ TEST_F(Jobs, TheTimeLeftFollowsFromTheProgress) {
 TEST_F(Jobs, OnlyTheLeaderRunsItsJobs) {
     leads = false;
     takes = 24h;
-    const auto job = add(Who::kLeader);
+    const auto job = add(RunsOn::kLeader);
     sim.run_for(1min);
     EXPECT_EQ(steps, 0);
     EXPECT_TRUE(runner.list().empty());
@@ -218,7 +218,7 @@ TEST_F(Jobs, ACrashLeavesNoFrame) {
     auto its_runner = std::make_unique<Runner>(&machine.boot());
     auto its_group = std::make_unique<Group>(its_runner.get());
     const std::weak_ptr<Job> job = its_group->add(
-        {.name = "test", .who = Who::kLeader, .step = [this](Job* own) { return step(own); }});
+        {.name = "test", .who = RunsOn::kLeader, .step = [this](Job* own) { return step(own); }});
     sim.run_for(1s);
     machine.crash([&] { its_group.reset(); });
     EXPECT_TRUE(job.expired());

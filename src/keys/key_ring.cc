@@ -11,7 +11,7 @@
 
 #include "base/assert.h"
 #include "crypto/body_key.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "crypto/wipe.h"
 #include "meta/replica/sealed_proposal.h"
 
@@ -78,11 +78,11 @@ std::string advice_on_locked_key(std::string_view name) {
         name.empty() ? "rotate-key" : fmt::format("kms key rotate {}", name));
 }
 
-std::string KeySurvey::first_locked() const {
+std::string KeyStatus::first_locked() const {
     return locked.empty() ? locked_secret : locked.front().why;
 }
 
-const LockedVersion* KeySurvey::find(std::string_view name, std::uint32_t number) const {
+const LockedVersion* KeyStatus::find(std::string_view name, std::uint32_t number) const {
     const auto found = std::ranges::find_if(
         locked, [&](const LockedVersion& one) { return one.number == number && one.name == name; });
     return found == locked.end() ? nullptr : &*found;
@@ -150,15 +150,16 @@ Result<KeyRing::OpenVersion> KeyRing::present(const std::string& name) const {
     return OpenVersion{version.number(), opened};
 }
 
-Result<proto::Seal> KeyRing::seal(const Sealer& sealer, const crypto::Key256& secret) const {
+Result<proto::Seal> KeyRing::seal(const SealingKey& sealing_key,
+                                  const crypto::Key256& secret) const {
     proto::Seal out;
-    if (sealer.clients) {
+    if (sealing_key.clients) {
         out.set_is_clients(true);
-        out.set_key(crypto::seal_body_key(random_, crypto::HmacKey(*sealer.clients), secret));
+        out.set_key(crypto::seal_body_key(random_, crypto::HmacKey(*sealing_key.clients), secret));
         return out;
     }
-    TRY_ASSIGN(const OpenVersion under, present(sealer.master));
-    if (!sealer.master.empty()) out.set_master(sealer.master);
+    TRY_ASSIGN(const OpenVersion under, present(sealing_key.master));
+    if (!sealing_key.master.empty()) out.set_master(sealing_key.master);
     out.set_version(under.number);
     out.set_key(crypto::seal_body_key(random_, under.key, secret));
     return out;
@@ -303,7 +304,7 @@ std::string KeyRing::why_locked(const std::string& name,
 }
 
 // A version that a rotation has just added is no reason: it opens in a moment.
-std::string KeyRing::why_nothing_is_sealed(const proto::MasterKey& key) const {
+std::string KeyRing::why_cannot_encrypt(const proto::MasterKey& key) const {
     std::string why = why_locked(key.name(), *key.versions().rbegin());
     const auto opens = std::bind_front(&KeyRing::is_open, this);
     if (!why.empty() || std::ranges::any_of(key.versions(), opens)) return why;
@@ -319,9 +320,9 @@ bool KeyRing::needs_older_wrapper(const proto::MasterKey::Version& version) cons
     return opened == opened_.end() || opened->second.is_by_older;
 }
 
-Result<KeySurvey> KeyRing::survey(const meta::View& view) const {
+Result<KeyStatus> KeyRing::survey(const meta::View& view) const {
     TRY_ASSIGN(const auto keys, view.master_keys());
-    KeySurvey out;
+    KeyStatus out;
     out.locked_secret = secrets_->why_locked();
     for (const proto::MasterKey& key : keys) {
         bool is_under_old = false;
@@ -335,7 +336,7 @@ Result<KeySurvey> KeyRing::survey(const meta::View& view) const {
         if (is_under_old) out.under_old.push_back(key.name());
         if (is_under_secret && wrapper() != nullptr) out.under_secret.push_back(key.name());
         if (!key.name().empty() || key.versions().empty()) continue;
-        std::string lack = why_nothing_is_sealed(key);
+        std::string lack = why_cannot_encrypt(key);
         if (lack.empty()) continue;
         TRY_ASSIGN(const bool is_needed, encrypts_all(view));
         if (is_needed) out.lack = std::move(lack);

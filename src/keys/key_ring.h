@@ -29,7 +29,7 @@
 namespace hamster::keys {
 
 // The key under which a body's data key is sealed.
-struct Sealer {
+struct SealingKey {
     std::string master;                       // a name in the ring; empty: the cluster's own
     std::optional<crypto::Key256> clients{};  // instead: the client's key (SSE-C), never stored
 };
@@ -42,7 +42,7 @@ struct LockedVersion {
 };
 
 // The state of the master keys on this node.
-struct KeySurvey {
+struct KeyStatus {
     std::vector<LockedVersion> locked;
     std::string lack;                       // why it cannot encrypt new objects; empty: it can
     std::vector<std::string> under_old;     // names of keys that need an older wrapper
@@ -89,7 +89,7 @@ class KeyRing {
     runtime::Task<void> unlock_all(meta::View view) const;
     // These three: any thread.
     [[nodiscard]] bool is_open(const proto::MasterKey::Version& version) const;
-    [[nodiscard]] Result<KeySurvey> survey(const meta::View& view) const;
+    [[nodiscard]] Result<KeyStatus> survey(const meta::View& view) const;
     // Why one of them is not open here; empty: all are.
     [[nodiscard]] std::string locked(const meta::View& view) const;
 
@@ -97,7 +97,7 @@ class KeyRing {
     //
     // Encrypts a data key under the newest version that this node knows. Fails with kNotFound if
     // there is no such master key.
-    [[nodiscard]] Result<proto::Seal> seal(const Sealer& sealer,
+    [[nodiscard]] Result<proto::Seal> seal(const SealingKey& sealing_key,
                                            const crypto::Key256& secret) const;
     // Decrypts a data key. `clients` is the client's SSE-C key, or null. Fails with kCorrupt if it
     // was sealed under another key.
@@ -135,7 +135,7 @@ class KeyRing {
     // Empty: it is open, or has not been tried yet.
     [[nodiscard]] std::string why_locked(const std::string& name,
                                          const proto::MasterKey::Version& version) const;
-    [[nodiscard]] std::string why_nothing_is_sealed(const proto::MasterKey& key) const;
+    [[nodiscard]] std::string why_cannot_encrypt(const proto::MasterKey& key) const;
     [[nodiscard]] bool needs_older_wrapper(const proto::MasterKey::Version& version) const;
     struct Opened {
         crypto::Key256 key;

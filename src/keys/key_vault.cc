@@ -55,7 +55,7 @@ class KeyVault final : public crypto::KeyWrapper {
   private:
     Task<Result<std::string>> ask(runtime::World* world, std::string operation, json::object body,
                                   const char* field) {
-        auto answer = co_await api_.ask_transit(world, std::move(operation), std::move(body));
+        auto answer = co_await api_.call_transit(world, std::move(operation), std::move(body));
         const std::string where = api_.settings().origin.text();
         if (!answer) co_return fail(answer.error(), where);
         if (answer->status != 200) co_return fail(answer->refusal(), where);

@@ -19,7 +19,7 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr runtime::Micros kVaultPatience = std::chrono::seconds(10);
+constexpr runtime::Micros kVaultTimeout = std::chrono::seconds(10);
 constexpr std::size_t kMaxVaultAnswer = 256U << 10U;
 constexpr std::size_t kMaxVaultTokenFile = 64U << 10U;
 constexpr std::size_t kMaxVaultComplaint = 300;  // bytes; it goes into every status
@@ -28,7 +28,7 @@ constexpr std::size_t kMaxVaultComplaint = 300;  // bytes; it goes into every st
 std::optional<std::string> vault_variable(const Environment& env, const std::string& name) {
     const char* const value = env(name.c_str());
     if (value == nullptr) return std::nullopt;
-    return std::string(base::without_blanks(value));
+    return std::string(base::trim_whitespace(value));
 }
 
 Result<void> read_vault_variables(const Environment& env, VaultSettings* settings) {
@@ -58,7 +58,7 @@ Result<void> read_vault_variables(const Environment& env, VaultSettings* setting
 // Its first word.
 Result<std::string> read_vault_token(const std::string& path) {
     TRY_ASSIGN(const std::string text, runtime::real::read_text_file(path, kMaxVaultTokenFile));
-    const std::string_view words = base::without_blanks(text);
+    const std::string_view words = base::trim_whitespace(text);
     if (words.empty()) return fail(Code::kUnavailable, path + " is empty");
     return std::string(words.substr(0, words.find_first_of(" \t\n")));
 }
@@ -84,12 +84,12 @@ Result<VaultSettings> vault_settings(const std::string& url, VaultRole role,
     return settings;
 }
 
-const json::value* VaultAnswer::find(const char* outer, const char* inner) const {
+const json::value* VaultResponse::find(const char* outer, const char* inner) const {
     const json::value* const part = body.if_contains(outer);
     return part == nullptr || !part->is_object() ? nullptr : part->get_object().if_contains(inner);
 }
 
-Error VaultAnswer::refusal() const {
+Error VaultResponse::refusal() const {
     std::string said;
     const json::value* const errors = body.if_contains("errors");
     if (errors != nullptr && errors->is_array() && !errors->get_array().empty() &&
@@ -121,8 +121,8 @@ Task<Result<std::string>> VaultApi::token(runtime::World* world) const {
                                        ": the token has a space or a character that is not ASCII");
 }
 
-Task<Result<VaultAnswer>> VaultApi::ask(runtime::World* world, std::string token, std::string path,
-                                        std::optional<json::object> body) {
+Task<Result<VaultResponse>> VaultApi::ask(runtime::World* world, std::string token,
+                                          std::string path, std::optional<json::object> body) {
     http::Request request;
     request.url = {settings_.origin, "/v1/" + path};
     request.headers = {{"X-Vault-Request", "true"}, {"X-Vault-Token", std::move(token)}};
@@ -134,22 +134,22 @@ Task<Result<VaultAnswer>> VaultApi::ask(runtime::World* world, std::string token
         request.headers.emplace_back("Content-Type", "application/json");
         request.body = json::serialize(*body);
     }
-    request.is_repeatable = true;
+    request.is_idempotent = true;
     request.redirects = http::Redirects::kWithSecret;  // a standby names the active server
-    request.deadline = world->clock.now() + kVaultPatience;
+    request.deadline = world->clock.now() + kVaultTimeout;
     if (!client_) client_.emplace(world, settings_.client);
     auto answer = co_await client_->ask(std::move(request), kMaxVaultAnswer);
     if (!answer) co_return fail(Code::kUnavailable, answer.error().context);
     boost::system::error_code error;
     json::value parsed = json::parse(answer->body, error);
     OPENSSL_cleanse(answer->body.data(), answer->body.size());
-    VaultAnswer out{answer->head.status, {}};
+    VaultResponse out{answer->head.status, {}};
     if (parsed.is_object()) out.body = std::move(parsed.get_object());
     co_return out;
 }
 
-Task<Result<VaultAnswer>> VaultApi::ask_transit(runtime::World* world, std::string operation,
-                                                json::object body) {
+Task<Result<VaultResponse>> VaultApi::call_transit(runtime::World* world, std::string operation,
+                                                   json::object body) {
     CO_TRY_ASSIGN(auto present, co_await token(world));
     std::string path = fmt::format("{}/{}/{}", settings_.mount, operation, settings_.key);
     auto answer = co_await ask(world, std::move(present), std::move(path), std::move(body));

@@ -36,7 +36,7 @@ struct VaultSettings {
 Result<VaultSettings> vault_settings(const std::string& url, VaultRole role,
                                      const Environment& env);
 
-struct VaultAnswer {
+struct VaultResponse {
     unsigned status = 0;
     boost::json::object body;  // empty if it is no JSON object
 
@@ -56,12 +56,12 @@ class VaultApi {
     runtime::Task<Result<std::string>> token(runtime::World* world) const;
     // `path`: below /v1/. Without a body it is a GET. Always with the same `world`, which outlives
     // this. Ends in bounded time.
-    runtime::Task<Result<VaultAnswer>> ask(runtime::World* world, std::string token,
-                                           std::string path,
-                                           std::optional<boost::json::object> body);
+    runtime::Task<Result<VaultResponse>> ask(runtime::World* world, std::string token,
+                                             std::string path,
+                                             std::optional<boost::json::object> body);
     // `operation` of the transit engine with the key of the settings.
-    runtime::Task<Result<VaultAnswer>> ask_transit(runtime::World* world, std::string operation,
-                                                   boost::json::object body);
+    runtime::Task<Result<VaultResponse>> call_transit(runtime::World* world, std::string operation,
+                                                      boost::json::object body);
 
   private:
     VaultSettings settings_;

@@ -52,7 +52,7 @@ std::int64_t VaultLease::increment_s() const {
     return std::max(2 * kLeaseAlarmS, first_ttl_s_.value_or(0));
 }
 
-std::int64_t VaultLease::next_look_s(std::int64_t now_s, bool has_failed) const {
+std::int64_t VaultLease::next_check_s(std::int64_t now_s, bool has_failed) const {
     std::int64_t wait_s = has_failed ? kLookAgainS : kLookEveryS;
     if (is_renewable_ && renew_at_s_ > now_s) wait_s = std::min(wait_s, renew_at_s_ - now_s);
     if (end_s_ && *end_s_ >= now_s) wait_s = std::min(wait_s, (*end_s_ - now_s) / 3);

@@ -31,7 +31,7 @@ class VaultLease {
     // The TTL to request in a renewal.
     [[nodiscard]] std::int64_t increment_s() const;
     // When to check the token with Vault again.
-    [[nodiscard]] std::int64_t next_look_s(std::int64_t now_s, bool has_failed) const;
+    [[nodiscard]] std::int64_t next_check_s(std::int64_t now_s, bool has_failed) const;
 
     // When the token expires unless it is renewed. nullopt if never, or not known.
     [[nodiscard]] std::optional<std::int64_t> end_s() const { return end_s_; }

@@ -33,7 +33,7 @@ Life live(const Token& token) {
                                                               : token.max_ttl_s;
     Life life;
     std::int64_t end_s = token.ttl_s;
-    for (std::int64_t now_s = 0; now_s < 40 * kDay; now_s = lease.next_look_s(now_s, false)) {
+    for (std::int64_t now_s = 0; now_s < 40 * kDay; now_s = lease.next_check_s(now_s, false)) {
         if (now_s >= end_s) return {life.alarm_s, end_s};
         lease.note_facts({end_s - now_s, token.is_renewable, now_s, token.explicit_max_ttl_s},
                          now_s);

@@ -46,16 +46,16 @@ std::string advice_on_token(const VaultSettings& settings) {
 Task<void> VaultToken::keep(runtime::World* world) {
     runtime::Clock* const clock = &world->clock;
     const std::int64_t now_s = steady_seconds(clock);
-    if (now_s < std::min(read_at_s_, look_at_s_)) co_return;
+    if (now_s < std::min(read_at_s_, check_at_s_)) co_return;
     read_at_s_ = now_s + kReadTokenEveryS;
     const auto is_new = co_await read_token(world);
-    if (is_new.value_or(false) || now_s >= look_at_s_) {
+    if (is_new.value_or(false) || now_s >= check_at_s_) {
         Result<void> looked;
         if (!is_new) looked = fail(Code::kUnavailable, is_new.error().context);
         if (is_new && !counts_uses_) looked = co_await look(world);
         failure_ = looked ? std::nullopt : std::optional(looked.error());
         failures_ = looked ? 0 : failures_ + 1;
-        look_at_s_ = lease_ ? lease_->next_look_s(steady_seconds(clock), !looked) : read_at_s_;
+        check_at_s_ = lease_ ? lease_->next_check_s(steady_seconds(clock), !looked) : read_at_s_;
     }
     judge(clock);
 }
@@ -81,7 +81,8 @@ Task<Result<void>> VaultToken::look(runtime::World* world) {
         // A token without the policy `default` gets the same 403 as one that has ended. But only
         // the first gets as far as the complaint about a ciphertext that is none.
         json::object nothing{{"ciphertext", "vault:v1:"}};
-        CO_TRY_ASSIGN(auto tried, co_await api_->ask_transit(world, "decrypt", std::move(nothing)));
+        CO_TRY_ASSIGN(auto tried,
+                      co_await api_->call_transit(world, "decrypt", std::move(nothing)));
         if (tried.status != 400 && tried.status != 200) {
             co_return std::unexpected(tried.refusal());
         }
@@ -109,7 +110,7 @@ Task<Result<void>> VaultToken::renew(runtime::World* world) {
     co_return Result<void>{};
 }
 
-void VaultToken::note_facts(const VaultAnswer& answer, runtime::Clock* clock) {
+void VaultToken::note_facts(const VaultResponse& answer, runtime::Clock* clock) {
     const auto number = [&answer](const char* name) {
         return vault_number(answer.find("data", name));
     };

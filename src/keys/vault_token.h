@@ -35,7 +35,7 @@ class VaultToken {
     // kDenied: Vault does not take the token.
     runtime::Task<Result<void>> look(runtime::World* world);
     runtime::Task<Result<void>> renew(runtime::World* world);
-    void note_facts(const VaultAnswer& answer, runtime::Clock* clock);
+    void note_facts(const VaultResponse& answer, runtime::Clock* clock);
     void judge(runtime::Clock* clock);
     [[nodiscard]] std::string reason_for_alarm(runtime::Clock* clock) const;
 
@@ -47,7 +47,7 @@ class VaultToken {
     std::optional<Error> failure_;     // of the last check
     unsigned failures_ = 0;            // in a row
     std::int64_t read_at_s_ = 0;
-    std::int64_t look_at_s_ = 0;
+    std::int64_t check_at_s_ = 0;
     std::string alarm_;
     std::uint64_t end_ms_ = 0;
 };

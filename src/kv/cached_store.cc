@@ -80,8 +80,9 @@ class CachedSnapshot final : public Snapshot {
     [[nodiscard]] std::unique_ptr<Iterator> iterate_below(std::string_view end) const override {
         return inner_->iterate_below(end);
     }
-    [[nodiscard]] std::unique_ptr<Iterator> skim_below(std::string_view end) const override {
-        return inner_->skim_below(end);
+    [[nodiscard]] std::unique_ptr<Iterator> fast_iterate_below(
+        std::string_view end) const override {
+        return inner_->fast_iterate_below(end);
     }
     [[nodiscard]] bool is_large(std::string_view key) const override {
         return cache_->is_large(RowCache::Key(key));

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "kv/absent_store.h"
+#include "kv/failing_store.h"
 #include "kv/memory_store.h"
 #include "kv/row_cache.h"
 #include "runtime/prng.h"
@@ -77,7 +77,7 @@ TEST(CachedStore, OldAndNewSnapshotsDoNotGetEachOthersRows) {
 }
 
 TEST(CachedStore, AnErrorIsNotKeptAsAnAbsentRow) {
-    const auto store = cached_store(absent_store({Code::kCorrupt, "damaged"}), kRoomyBytes);
+    const auto store = cached_store(failing_store({Code::kCorrupt, "damaged"}), kRoomyBytes);
     for (int i = 0; i < 4; ++i) {
         EXPECT_FALSE(store->get("key"));
         EXPECT_FALSE(store->snapshot()->get("key"));

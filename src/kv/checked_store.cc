@@ -122,7 +122,8 @@ class CheckedSnapshot final : public Snapshot {
         return std::make_unique<CheckedIterator>(store_, inner_->iterate_below(end),
                                                  Confirms::kEachMove);
     }
-    [[nodiscard]] std::unique_ptr<Iterator> skim_below(std::string_view end) const override {
+    [[nodiscard]] std::unique_ptr<Iterator> fast_iterate_below(
+        std::string_view end) const override {
         return std::make_unique<CheckedIterator>(store_, inner_->iterate_below(end),
                                                  Confirms::kTheEnd);
     }

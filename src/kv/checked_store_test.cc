@@ -63,7 +63,7 @@ TEST(CheckedStore, AlsoBackwards) {
 TEST(CheckedStore, ASkimReadsEachRowOnceAndConfirmsItsEnd) {
     for (int n = 1; n <= 6; ++n) {
         const Scene scene(n, Fault::kEnds);
-        const auto it = scene.store->snapshot()->skim_below({});
+        const auto it = scene.store->snapshot()->fast_iterate_below({});
         EXPECT_EQ(forwards(*it) == "abcde", n == 6);
         EXPECT_EQ(it->status().has_value(), n == 6);
         EXPECT_EQ(scene.store->is_damaged(), n != 6);

@@ -1,7 +1,7 @@
 // Keeps key-value reads that need the disk ("cold" reads) off the event loops, without a thread
 // switch for those that are in memory (docs/adr/0102). A loop first tries its reads inside a
-// `WarmOnly` scope, in which a cold read fails at once. If that happens, all results are discarded,
-// and the thread pool repeats the reads.
+// `NonBlockingReads` scope, in which a cold read fails at once. If that happens, all results are
+// discarded, and the thread pool repeats the reads.
 //
 // Invariant: a refused read leaves no trace. It does not count as damage, and no cache remembers
 // it.
@@ -17,12 +17,12 @@ namespace hamster::kv {
 
 // While it lives, a read of a store on this thread fails with kUnavailable instead of waiting for a
 // disk. It must not be held across a co_await, or nested.
-class WarmOnly {
+class NonBlockingReads {
   public:
-    WarmOnly();
-    ~WarmOnly();
-    WarmOnly(const WarmOnly&) = delete;
-    WarmOnly& operator=(const WarmOnly&) = delete;
+    NonBlockingReads();
+    ~NonBlockingReads();
+    NonBlockingReads(const NonBlockingReads&) = delete;
+    NonBlockingReads& operator=(const NonBlockingReads&) = delete;
 
     // True if a read was refused. Discard all results then, because some code may have ignored the
     // error.
@@ -47,7 +47,7 @@ class WarmOnly {
 template <class Fn>
 runtime::Task<std::invoke_result_t<Fn>> read(runtime::BlockingPool* pool, Fn fn) {
     {
-        const WarmOnly attempt;
+        const NonBlockingReads attempt;
         auto result = fn();
         if (!attempt.was_cold()) co_return result;
     }

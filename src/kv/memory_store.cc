@@ -99,9 +99,9 @@ void count_row(std::uint64_t* rows_read) {
 }
 
 Result<void> check_warm(const ScanFaults* faults, std::string_view key) {
-    if (faults == nullptr || !faults->is_cold || !WarmOnly::is_on()) return {};
-    if (faults->is_cold(key)) WarmOnly::note_cold();
-    return WarmOnly::check();
+    if (faults == nullptr || !faults->is_cold || !NonBlockingReads::is_on()) return {};
+    if (faults->is_cold(key)) NonBlockingReads::note_cold();
+    return NonBlockingReads::check();
 }
 
 class MemoryIterator final : public Iterator {
@@ -126,7 +126,7 @@ class MemoryIterator final : public Iterator {
     [[nodiscard]] bool valid() const override { return at_ != nullptr && sees(key()); }
     [[nodiscard]] std::string_view key() const override { return at_->key.bytes; }
     [[nodiscard]] std::string_view value() const override { return at_->row->value; }
-    [[nodiscard]] Result<void> status() const override { return WarmOnly::check(); }
+    [[nodiscard]] Result<void> status() const override { return NonBlockingReads::check(); }
 
   private:
     [[nodiscard]] bool sees(std::string_view key) const { return end_.empty() || key < end_; }

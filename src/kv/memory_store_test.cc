@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/encoding.h"
-#include "kv/absent_store.h"
+#include "kv/failing_store.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::kv {
@@ -141,7 +141,7 @@ TEST(MemoryStore, RotIsMetAtTheNextFlushIfAsked) {
 }
 
 TEST(AbsentStore, AnswersNothingButWhy) {
-    const auto store = absent_store({Code::kUnavailable, "gone"});
+    const auto store = failing_store({Code::kUnavailable, "gone"});
     EXPECT_EQ(store->get("a").error().context, "gone");
     const auto rows = store->snapshot();
     EXPECT_EQ(rows->get("a").error().code, Code::kUnavailable);

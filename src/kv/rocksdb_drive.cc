@@ -40,7 +40,7 @@ IOStatus minding_quota(Fn& fn) {
     return full;
 }
 
-struct WayToDrive {
+struct DriveAccess {
     std::shared_ptr<DriveCalls> calls;
     std::string root;  // as RocksDB and people know it
 
@@ -128,12 +128,12 @@ struct ReadFile {
 
 class TableOnDrive final : public rocksdb::FSRandomAccessFile {
   public:
-    TableOnDrive(WayToDrive way, std::shared_ptr<ReadFile> file)
+    TableOnDrive(DriveAccess way, std::shared_ptr<ReadFile> file)
         : way_(std::move(way)), file_(std::move(file)) {}
 
     IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& /*options*/,
                   rocksdb::Slice* got, char* space, IODebugContext* /*context*/) const override {
-        if (WarmOnly::is_on()) return read_warm(offset, bytes, got, space);
+        if (NonBlockingReads::is_on()) return read_warm(offset, bytes, got, space);
         std::size_t size = 0;
         IOStatus status = way_.calls->is_needed() ? read_guarded(offset, bytes, space, &size)
                                                   : file_->read(offset, bytes, space, &size);
@@ -142,7 +142,7 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
     }
     IOStatus Prefetch(std::uint64_t offset, std::size_t bytes, const IOOptions& /*options*/,
                       IODebugContext* /*context*/) override {
-        if (WarmOnly::is_on()) return IOStatus::OK();
+        if (NonBlockingReads::is_on()) return IOStatus::OK();
         return way_.run([file = file_, offset, bytes] {
             (void)::readahead(file->fd.get(), static_cast<off_t>(offset),
                               bytes);  // a read will tell
@@ -166,12 +166,12 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
     IOStatus read_warm(std::uint64_t offset, std::size_t bytes, rocksdb::Slice* got,
                        char* space) const {
         const iovec whole{space, bytes};
-        const bool is_read = !way_.calls->is_needed() && WarmOnly::check() &&
+        const bool is_read = !way_.calls->is_needed() && NonBlockingReads::check() &&
                              ::preadv2(file_->fd.get(), &whole, 1, static_cast<off_t>(offset),
                                        RWF_NOWAIT) == static_cast<ssize_t>(bytes);
         *got = rocksdb::Slice(space, is_read ? bytes : 0);
         if (is_read) return IOStatus::OK();
-        WarmOnly::note_cold();
+        NonBlockingReads::note_cold();
         return IOStatus::Busy();
     }
     IOStatus read_guarded(std::uint64_t offset, std::size_t bytes, char* space,
@@ -180,14 +180,14 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
             size, [file = file_, calls = way_.calls, offset, bytes, space](std::size_t* got) {
                 base::Buffer large;
                 char* const own =
-                    reinterpret_cast<char*>(runtime::real::call_memory(bytes, &large).data());
+                    reinterpret_cast<char*>(runtime::real::scratch_buffer(bytes, &large).data());
                 IOStatus status = file->read(offset, bytes, own, got);
                 calls->borrow([&] { std::copy_n(own, *got, space); });
                 return status;
             });
     }
 
-    const WayToDrive way_;
+    const DriveAccess way_;
     const std::shared_ptr<ReadFile> file_;
 };
 
@@ -213,7 +213,7 @@ class SequenceOnDrive final : public rocksdb::FSSequentialFile {
 
 class WritableOnDrive final : public rocksdb::FSWritableFile {
   public:
-    WritableOnDrive(WayToDrive way, std::shared_ptr<rocksdb::FSWritableFile> file)
+    WritableOnDrive(DriveAccess way, std::shared_ptr<rocksdb::FSWritableFile> file)
         : way_(std::move(way)), file_(std::move(file)) {}
 
     using FSWritableFile::Append;
@@ -251,14 +251,14 @@ class WritableOnDrive final : public rocksdb::FSWritableFile {
     }
 
   private:
-    const WayToDrive way_;
+    const DriveAccess way_;
     const std::shared_ptr<rocksdb::FSWritableFile> file_;
     std::uint64_t size_ = 0;
 };
 
 class FolderOnDrive final : public rocksdb::FSDirectory {
   public:
-    FolderOnDrive(WayToDrive way, std::shared_ptr<rocksdb::FSDirectory> folder)
+    FolderOnDrive(DriveAccess way, std::shared_ptr<rocksdb::FSDirectory> folder)
         : way_(std::move(way)), folder_(std::move(folder)) {}
     IOStatus Fsync(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
         return way_.run([folder = folder_] { return folder->Fsync({}, nullptr); });
@@ -275,7 +275,7 @@ class FolderOnDrive final : public rocksdb::FSDirectory {
     }
 
   private:
-    const WayToDrive way_;
+    const DriveAccess way_;
     const std::shared_ptr<rocksdb::FSDirectory> folder_;
 };
 
@@ -298,7 +298,7 @@ struct LockOnDrive final : rocksdb::FileLock {
 // No wrapper: what is not here is refused, and cannot go around the drive.
 class FilesOnDrive final : public rocksdb::FileSystem {
   public:
-    explicit FilesOnDrive(WayToDrive way) : way_(std::move(way)) {}
+    explicit FilesOnDrive(DriveAccess way) : way_(std::move(way)) {}
     [[nodiscard]] const char* Name() const override { return "FilesOnDrive"; }
     void SupportedOps(std::int64_t& operations) override { operations = 0; }
 
@@ -306,7 +306,7 @@ class FilesOnDrive final : public rocksdb::FileSystem {
                                  std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                  IODebugContext* /*context*/) override {
         const auto file = way_.calls->own(std::make_shared<ReadFile>(Fd(), path));
-        const bool is_direct = options.io_options.property_bag.contains(kPastPageCache);
+        const bool is_direct = options.io_options.property_bag.contains(kBypassPageCache);
         IOStatus status = way_.run([file, is_direct, at = way_.anchored(path)] {
             const int fd =
                 runtime::real::retry([&] { return ::open(at.c_str(), O_RDONLY | O_CLOEXEC); });
@@ -445,7 +445,7 @@ class FilesOnDrive final : public rocksdb::FileSystem {
         });
     }
 
-    const WayToDrive way_;
+    const DriveAccess way_;
     const std::shared_ptr<FileSystem> files_ = Default();
 };
 
@@ -501,7 +501,7 @@ class EnvOnDrive final : public rocksdb::EnvWrapper {
   private:
     static constexpr std::size_t kThreads = 3;  // one more than a store has jobs
     const std::shared_ptr<runtime::Drive> drive_;
-    runtime::real::LazyThreads threads_{"drive-rocksdb", kThreads};
+    runtime::real::ElasticThreadPool threads_{"drive-rocksdb", kThreads};
 };
 
 }  // namespace
@@ -509,7 +509,7 @@ class EnvOnDrive final : public rocksdb::EnvWrapper {
 std::unique_ptr<rocksdb::Env> env_on_drive(std::shared_ptr<runtime::Drive> drive) {
     std::shared_ptr<DriveCalls> calls = runtime::real::calls_of(drive.get());
     if (calls == nullptr) return nullptr;
-    const WayToDrive way{std::move(calls), drive->disk().real_path("")};
+    const DriveAccess way{std::move(calls), drive->disk().real_path("")};
     const auto plain = rocksdb::NewCompositeEnv(std::make_shared<FilesOnDrive>(way));
     return std::make_unique<EnvOnDrive>(guarded_env(plain.get()), std::move(drive));
 }

@@ -22,6 +22,6 @@ void tune_for_drive(rocksdb::Options* options);
 
 // Put this key into the property bag of a table's FileOptions to bypass the page cache (O_DIRECT),
 // if the file system allows it. Only one thread may use such a file.
-inline constexpr const char* kPastPageCache = "hamster.past_page_cache";
+inline constexpr const char* kBypassPageCache = "hamster.past_page_cache";
 
 }  // namespace hamster::kv

@@ -102,12 +102,12 @@ TEST(RocksOnDrive, AColdReadDoesNotWaitAndLeavesNoTrace) {
         const auto rows = one.store->snapshot();
         const runtime::real::StuckDrive stuck(*one.drive);
         for (int i = 0; i < 3; ++i) {  // a row is cached at its second read
-            const WarmOnly attempt;
+            const NonBlockingReads attempt;
             EXPECT_EQ(rows->get("7").error().code, Code::kUnavailable);
             EXPECT_TRUE(attempt.was_cold());
         }
         {
-            const WarmOnly attempt;
+            const NonBlockingReads attempt;
             const auto it = rows->iterate();
             it->seek("");
             EXPECT_FALSE(it->valid());

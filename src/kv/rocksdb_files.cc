@@ -71,7 +71,7 @@ IOStatus as_damage(IOStatus read) {
     return IOStatus::Corruption("a part of a file cannot be read", read.ToString());
 }
 
-class JudgedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
+class DamageReportingTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
   public:
     using FSRandomAccessFileOwnerWrapper::FSRandomAccessFileOwnerWrapper;
     IOStatus Read(std::uint64_t offset, std::size_t bytes, const IOOptions& options,
@@ -80,7 +80,7 @@ class JudgedTable final : public rocksdb::FSRandomAccessFileOwnerWrapper {
     }
 };
 
-class JudgedSequence final : public rocksdb::FSSequentialFileOwnerWrapper {
+class DamageReportingSequence final : public rocksdb::FSSequentialFileOwnerWrapper {
   public:
     using FSSequentialFileOwnerWrapper::FSSequentialFileOwnerWrapper;
     IOStatus Read(std::size_t bytes, const IOOptions& options, rocksdb::Slice* got, char* space,
@@ -124,7 +124,7 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
         if (status.ok() && path.ends_with("/IDENTITY")) {
             *out = std::make_unique<IdentityOrNothing>(std::move(*out));
         } else if (status.ok()) {
-            *out = std::make_unique<JudgedSequence>(std::move(*out));
+            *out = std::make_unique<DamageReportingSequence>(std::move(*out));
         }
         return status;
     }
@@ -133,12 +133,12 @@ class GuardedFiles final : public rocksdb::FileSystemWrapper {
                                  std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                  IODebugContext* context) override {
         // Also because RocksDB passes over some failed reads while it opens a table, and keeps it.
-        if (WarmOnly::is_on()) {
-            WarmOnly::note_cold();
+        if (NonBlockingReads::is_on()) {
+            NonBlockingReads::note_cold();
             return IOStatus::Busy();
         }
         IOStatus status = target()->NewRandomAccessFile(path, options, out, context);
-        if (status.ok()) *out = std::make_unique<JudgedTable>(std::move(*out));
+        if (status.ok()) *out = std::make_unique<DamageReportingTable>(std::move(*out));
         if (status.ok() && path.ends_with(".sst")) status = check_table(path, **out);
         if (!status.ok()) out->reset();
         return status;

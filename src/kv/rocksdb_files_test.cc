@@ -272,7 +272,7 @@ struct ScrubbedFiles final : rocksdb::FileSystemWrapper {
                                           const rocksdb::FileOptions& options,
                                           std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                           rocksdb::IODebugContext* context) override {
-        const bool is_scrub = options.io_options.property_bag.contains(kPastPageCache);
+        const bool is_scrub = options.io_options.property_bag.contains(kBypassPageCache);
         if (is_scrub && !may_open(++opens)) return rocksdb::IOStatus::IOError("no descriptor");
         rocksdb::IOStatus status = target()->NewRandomAccessFile(path, options, out, context);
         if (is_scrub && status.ok()) *out = std::make_unique<Table>(std::move(*out), this);

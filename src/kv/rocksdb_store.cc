@@ -53,7 +53,7 @@ std::string text_of(const rocksdb::Status& status) {
 
 // A status of RocksDB has no errno, only its text.
 Reason reason_in(std::string_view text) {
-    if (text.contains(runtime::kCutOffWords)) return Reason::kDriveCutOff;
+    if (text.contains(runtime::kCutOffPhrase)) return Reason::kDriveCutOff;
     const auto says = [text](int error) {
         return text.contains(std::generic_category().message(error));
     };
@@ -228,11 +228,11 @@ class HealthListener final : public rocksdb::EventListener {
 class YieldingListener final : public rocksdb::EventListener {
   public:
     void OnFlushBegin(rocksdb::DB* /*db*/, const rocksdb::FlushJobInfo& /*info*/) override {
-        runtime::real::make_way();
+        runtime::real::lower_thread_priority();
     }
     void OnCompactionBegin(rocksdb::DB* /*db*/,
                            const rocksdb::CompactionJobInfo& /*info*/) override {
-        runtime::real::make_way();
+        runtime::real::lower_thread_priority();
     }
 };
 
@@ -248,7 +248,7 @@ struct Database {
 
     // The outcome of a read.
     Result<void> judge(const rocksdb::Status& status) const {
-        TRY(WarmOnly::check());  // whatever RocksDB has made of the refusal
+        TRY(NonBlockingReads::check());  // whatever RocksDB has made of the refusal
         if (is_damage(status)) {
             listener->note_damage();
         }
@@ -337,7 +337,7 @@ class RocksIterator final : public Iterator {
     void seek_for_prev(std::string_view key) override { it_->SeekForPrev(slice(key)); }
     void next() override { meter_.next(*it_); }
     void prev() override { it_->Prev(); }
-    [[nodiscard]] bool valid() const override { return it_->Valid() && WarmOnly::check(); }
+    [[nodiscard]] bool valid() const override { return it_->Valid() && NonBlockingReads::check(); }
     [[nodiscard]] std::string_view key() const override { return view(it_->key()); }
     [[nodiscard]] std::string_view value() const override { return view(it_->value()); }
     [[nodiscard]] Result<void> status() const override { return database_->judge(it_->status()); }
@@ -355,7 +355,7 @@ Result<std::optional<std::string>> get_from(const Database& database,
                                             std::string_view key) {
     std::string value;
     const rocksdb::Status status = database.db->Get(options, slice(key), &value);
-    if (status.IsNotFound() && WarmOnly::check()) {
+    if (status.IsNotFound() && NonBlockingReads::check()) {
         return std::nullopt;
     }
     TRY(database.judge(status));

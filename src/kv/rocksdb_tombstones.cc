@@ -144,7 +144,7 @@ void TombstoneSweeper::wake() {
 void TombstoneSweeper::run() {
     std::chrono::microseconds worked{};
     do {
-        for (const std::string& key : take_calm_samples()) look_around(key);
+        for (const std::string& key : take_idle_samples()) look_around(key);
         worked = {};
         for (const TombstoneRange& range : take_due_ranges()) {
             if (is_closing_ || !may_write_() || !can_afford(range)) continue;
@@ -168,7 +168,7 @@ bool TombstoneSweeper::rest(std::chrono::microseconds worked) {
 }
 
 // Of the tables in which nothing was erased during the last rest.
-std::vector<std::string> TombstoneSweeper::take_calm_samples() {
+std::vector<std::string> TombstoneSweeper::take_idle_samples() {
     const std::lock_guard lock(mutex_);
     std::vector<std::string> keys;
     for (auto it = samples_.begin(); it != samples_.end();) {

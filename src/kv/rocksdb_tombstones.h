@@ -55,7 +55,7 @@ class TombstoneSweeper {
 
     void wake();  // under the mutex
     void run();
-    std::vector<std::string> take_calm_samples();
+    std::vector<std::string> take_idle_samples();
     std::vector<TombstoneRange> take_due_ranges();
     void look_around(const std::string& key);
     [[nodiscard]] bool can_afford(const TombstoneRange& range) const;
@@ -75,7 +75,7 @@ class TombstoneSweeper {
     std::vector<TombstoneRange> ranges_;
     std::uint64_t due_steps_;  // from so many on, a range is compacted
     bool is_running_ = false;
-    runtime::real::LazyThreads thread_{"tombstones", 1};
+    runtime::real::ElasticThreadPool thread_{"tombstones", 1};
 };
 
 // Moves one iterator forward, and tells the sweeper of the tombstones on its way.

@@ -18,7 +18,8 @@ class ScanFaults {
     };
     // Called each time that an iterator is about to land on a row. Empty: no faults.
     std::function<Fault(std::string_view key)> at_row;
-    // Whether a read inside a WarmOnly scope (cold_reads.h) would need the disk. Empty: never.
+    // Whether a read inside a NonBlockingReads scope (cold_reads.h) would need the disk. Empty:
+    // never.
     std::function<bool(std::string_view key)> is_cold;
     // The result of Store::is_behind(). Empty: false.
     std::function<bool()> is_behind;

@@ -58,7 +58,7 @@ class Snapshot {
     // Like iterate_below(), but several times faster, because only the end of the scan is
     // confirmed. Use it only if nothing is deleted as a result of the scan, or if its rows are
     // checked against a checksum.
-    [[nodiscard]] virtual std::unique_ptr<Iterator> skim_below(std::string_view end) const {
+    [[nodiscard]] virtual std::unique_ptr<Iterator> fast_iterate_below(std::string_view end) const {
         return iterate_below(end);
     }
     // A hint that get() has recently found a large value at this key. An iterator can read it

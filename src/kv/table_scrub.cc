@@ -56,7 +56,7 @@ class PacedFiles final : public rocksdb::FileSystemWrapper {
                                  std::unique_ptr<rocksdb::FSRandomAccessFile>* out,
                                  IODebugContext* context) override {
         rocksdb::FileOptions uncached = options;
-        uncached.io_options.property_bag[kPastPageCache] = "";
+        uncached.io_options.property_bag[kBypassPageCache] = "";
         IOStatus status = target()->NewRandomAccessFile(path, uncached, out, context);
         if (status.ok()) *out = std::make_unique<PacedTable>(std::move(*out), await_);
         return status;

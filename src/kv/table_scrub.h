@@ -47,7 +47,7 @@ class TableScrub {
     std::mutex mutex_;  // guards is_closing_
     std::condition_variable closing_;
     bool is_closing_ = false;
-    runtime::real::LazyThreads thread_{"table-scrub", 1, /*are_patient=*/true};
+    runtime::real::ElasticThreadPool thread_{"table-scrub", 1, /*use_batch_scheduling=*/true};
 };
 
 }  // namespace hamster::kv

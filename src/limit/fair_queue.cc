@@ -16,19 +16,19 @@ Ticket* take_first(std::deque<Ticket*>* tickets) {
 
 }  // namespace
 
-Ticket* FairQueue::Line::take_new(std::deque<Ticket*>* tickets) {
+Ticket* FairQueue::UserQueue::take_new(std::deque<Ticket*>* tickets) {
     Ticket* const first = take_first(tickets);
     sending -= first->is_sending ? 1 : 0;
     return first;
 }
 
 // Among many that are sending, the others may wait as long, or they would never come to the front.
-Us FairQueue::Line::longest_wait(const Ticket& ticket) const {
-    if (new_ones() <= kShortLine) return kLongestQueueWait;
-    return ticket.is_sending || sending > kShortLine ? kSendingQueueWait : kQueueWait;
+Us FairQueue::UserQueue::longest_wait(const Ticket& ticket) const {
+    if (new_ones() <= kShortQueueLength) return kLongestQueueWait;
+    return ticket.is_sending || sending > kShortQueueLength ? kSendingQueueWait : kQueueWait;
 }
 
-Ticket* FairQueue::Line::pop(Allowed allowed) {
+Ticket* FairQueue::UserQueue::pop(Allowed allowed) {
     if (allowed == Allowed::kNothing) return nullptr;
     const bool has_new = allowed == Allowed::kAll && new_ones() > 0;
     if (has_new && (admitted.empty() || turns_since_new_one >= kTurnsUntilNewOne)) {
@@ -41,10 +41,10 @@ Ticket* FairQueue::Line::pop(Allowed allowed) {
 }
 
 bool FairQueue::push(Ticket* ticket) {
-    Line& line = lines_[ticket->user];
+    UserQueue& line = queues_[ticket->user];
     if (ticket->is_admitted) {
         line.admitted.push_back(ticket);
-    } else if (ticket->is_sending || line.new_ones() - line.sending < kLongestLine) {
+    } else if (ticket->is_sending || line.new_ones() - line.sending < kMaxQueueLength) {
         line.sending += ticket->is_sending ? 1 : 0;
         (ticket->is_retry ? line.retries : line.fresh).push_back(ticket);
     } else {
@@ -55,13 +55,13 @@ bool FairQueue::push(Ticket* ticket) {
 }
 
 Ticket* FairQueue::pop(const std::function<Allowed(std::uint64_t)>& allowed) {
-    auto line = lines_.upper_bound(last_served_);
-    for (std::size_t left = lines_.size(); left > 0; --left, ++line) {
-        if (line == lines_.end()) line = lines_.begin();
+    auto line = queues_.upper_bound(last_served_);
+    for (std::size_t left = queues_.size(); left > 0; --left, ++line) {
+        if (line == queues_.end()) line = queues_.begin();
         Ticket* const ticket = line->second.pop(allowed(line->first));
         if (ticket == nullptr) continue;
         last_served_ = line->first;
-        if (line->second.empty()) lines_.erase(line);
+        if (line->second.empty()) queues_.erase(line);
         --size_;
         return ticket;
     }
@@ -70,7 +70,7 @@ Ticket* FairQueue::pop(const std::function<Allowed(std::uint64_t)>& allowed) {
 
 std::vector<Ticket*> FairQueue::take_overdue(Us now) {
     std::vector<Ticket*> overdue;
-    for (auto& [user, line] : lines_) {
+    for (auto& [user, line] : queues_) {
         for (std::deque<Ticket*>* tickets : {&line.fresh, &line.retries}) {
             while (!tickets->empty()) {
                 const Us allowed = line.longest_wait(*tickets->front());
@@ -79,7 +79,7 @@ std::vector<Ticket*> FairQueue::take_overdue(Us now) {
             }
         }
     }
-    std::erase_if(lines_, [](const auto& entry) { return entry.second.empty(); });
+    std::erase_if(queues_, [](const auto& entry) { return entry.second.empty(); });
     size_ -= overdue.size();
     return overdue;
 }

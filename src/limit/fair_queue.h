@@ -17,12 +17,12 @@
 
 namespace hamster::limit {
 
-// A new request is rejected after this wait if its user has more than kShortLine new requests
-// queued. An SDK's three attempts then outlast a burst of more than ten seconds.
+// A new request is rejected after this wait if its user has more than kShortQueueLength new
+// requests queued. An SDK's three attempts then outlast a burst of more than ten seconds.
 inline constexpr Us kQueueWait = 3 * kSecond;
 // Clients with default settings have fewer requests in flight than this. For them it is better to
 // wait, even through a leader election.
-inline constexpr std::size_t kShortLine = 64;
+inline constexpr std::size_t kShortQueueLength = 64;
 // The longest wait in a short queue. SDKs time out after 30 s or more.
 inline constexpr Us kLongestQueueWait = 20 * kSecond;
 // The longest wait in a long queue for a request whose body is already being sent. Rejecting it
@@ -31,7 +31,7 @@ inline constexpr Us kLongestQueueWait = 20 * kSecond;
 inline constexpr Us kSendingQueueWait = 10 * kSecond;
 // The most new requests in one user's queue; further ones are rejected at once. Requests whose body
 // is being sent do not count, because the connection limiter bounds them.
-inline constexpr std::size_t kLongestLine = 2048;
+inline constexpr std::size_t kMaxQueueLength = 2048;
 
 class FairQueue {
   public:
@@ -51,7 +51,7 @@ class FairQueue {
 
   private:
     // One user's requests. The three queues are listed in order of priority.
-    struct Line {
+    struct UserQueue {
         std::deque<Ticket*> admitted;
         std::deque<Ticket*> retries;
         std::deque<Ticket*> fresh;
@@ -65,7 +65,7 @@ class FairQueue {
         [[nodiscard]] Us longest_wait(const Ticket& ticket) const;
     };
 
-    std::map<std::uint64_t, Line> lines_;  // by user; none is empty
+    std::map<std::uint64_t, UserQueue> queues_;  // by user; none is empty
     std::uint64_t last_served_ = 0;
     std::size_t size_ = 0;
 };

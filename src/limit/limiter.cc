@@ -44,7 +44,7 @@ bool Limiter::has_place(const Lane& lane, std::uint64_t user) const {
     return lane.working_of.of(user) == 0 && lane.working.size() < most;
 }
 
-bool Limiter::may_admit(Class work, std::uint64_t user, Moment moment) const {
+bool Limiter::may_admit(Class work, std::uint64_t user, LoadSnapshot moment) const {
     if (!options_.is_on) return admitted_ < options_.crowd;
     if (admitted_ >= options_.crowd + options_.crowd / 4) return false;
     const double memory_used = is_large(work) ? moment.memory_used : 0;
@@ -53,7 +53,7 @@ bool Limiter::may_admit(Class work, std::uint64_t user, Moment moment) const {
     return !is_crowded || admitted_of_.of(user) < kCrowdedShare;
 }
 
-void Limiter::take_place(Ticket* ticket) {
+void Limiter::take_slot(Ticket* ticket) {
     Lane& lane = lane_of(ticket->work);
     ticket->state = State::kWorking;
     ticket->place = lane.working.size();
@@ -62,7 +62,7 @@ void Limiter::take_place(Ticket* ticket) {
     lane.limit.note_working(static_cast<std::uint32_t>(lane.working.size()));
 }
 
-void Limiter::give_place(Ticket* ticket) {
+void Limiter::release_slot(Ticket* ticket) {
     Lane& lane = lane_of(ticket->work);
     HAMSTER_ASSERT(ticket->place < lane.working.size() && lane.working[ticket->place] == ticket);
     lane.working[ticket->place] = lane.working.back();
@@ -78,7 +78,7 @@ void Limiter::begin_turn(Ticket* ticket, Us now) {
     }
     ticket->since = now;
     ticket->client_wait = 0;
-    take_place(ticket);
+    take_slot(ticket);
 }
 
 void Limiter::refuse(Ticket* ticket, Us now) {
@@ -94,15 +94,15 @@ Us Limiter::shedding_for(Us now) const {
     return std::max<Us>(now - first_refusal_at_, 1);
 }
 
-Delays Limiter::delays(bool disturbs, Us now) {
+LatencyCounts Limiter::delays(bool disturbs, Us now) {
     if (disturbs) disturbed_until_ = now + kDisturbanceLasts;
     if (!small_turns_.has_clients(now) && !large_turns_.has_clients(now)) return {};
-    const Delays small = small_turns_.delays();
-    const Delays large = large_turns_.delays();
+    const LatencyCounts small = small_turns_.delays();
+    const LatencyCounts large = large_turns_.delays();
     return {small.turns + large.turns, small.late + large.late};
 }
 
-bool Limiter::try_enter(Ticket* ticket, Moment moment) {
+bool Limiter::try_enter(Ticket* ticket, LoadSnapshot moment) {
     HAMSTER_ASSERT(ticket->state == State::kOutside, std::to_underlying(ticket->state));
     const Lane& lane = lane_of(ticket->work);
     if (!lane.queue.empty() || !has_place(lane, ticket->user)) return false;
@@ -111,7 +111,7 @@ bool Limiter::try_enter(Ticket* ticket, Moment moment) {
     return true;
 }
 
-void Limiter::enter(Ticket* ticket, Moment moment) {
+void Limiter::enter(Ticket* ticket, LoadSnapshot moment) {
     if (try_enter(ticket, moment)) return;
     ticket->since = moment.now;
     if (!options_.is_on || !lane_of(ticket->work).queue.push(ticket)) {
@@ -124,7 +124,7 @@ void Limiter::enter(Ticket* ticket, Moment moment) {
     std::erase(decided_, ticket);  // its caller sees that by itself
 }
 
-void Limiter::serve_queue(Class work, Moment moment) {
+void Limiter::serve_queue(Class work, LoadSnapshot moment) {
     Lane& lane = lane_of(work);
     if (lane.queue.empty()) return;
     const std::function<FairQueue::Allowed(std::uint64_t)> allowed = [&](std::uint64_t user) {
@@ -137,7 +137,7 @@ void Limiter::serve_queue(Class work, Moment moment) {
         if (next == nullptr) break;
         // This request escaped rejection only because its body is being sent, so it signals
         // overload all the same.
-        if (next->is_sending && !next->is_admitted && lane.queue.size() >= kShortLine &&
+        if (next->is_sending && !next->is_admitted && lane.queue.size() >= kShortQueueLength &&
             moment.now - next->since >= kQueueWait) {
             if (shedding_for(moment.now) == 0) first_refusal_at_ = moment.now;
             last_refusal_at_ = moment.now;
@@ -155,7 +155,7 @@ void Limiter::measure(const Ticket& ticket, Us now) {
                                    std::min(ticket.client_wait, kClientGrace)};
     // The latency of listing and control requests depends more on the request than on the node.
     if (ticket.work != Class::kListing && ticket.work != Class::kControl) {
-        DelayWatch& watch = is_large(ticket.work) ? large_turns_ : small_turns_;
+        LatencyMonitor& watch = is_large(ticket.work) ? large_turns_ : small_turns_;
         watch.add(turn.own, now, now < disturbed_until_);
     }
     if (!options_.is_on || !limit.add(turn, now)) return;
@@ -168,16 +168,16 @@ void Limiter::measure(const Ticket& ticket, Us now) {
     if (limit.is_saturated()) overloaded_until_ = now + kOverloadLasts;
 }
 
-void Limiter::end_turn(Ticket* ticket, Moment moment) {
+void Limiter::end_turn(Ticket* ticket, LoadSnapshot moment) {
     HAMSTER_ASSERT(ticket->state == State::kWorking || ticket->state == State::kAway,
                    std::to_underlying(ticket->state));
-    if (ticket->state == State::kWorking) give_place(ticket);
+    if (ticket->state == State::kWorking) release_slot(ticket);
     ticket->state = State::kOutside;
     measure(*ticket, moment.now);
     serve_queue(ticket->work, moment);
 }
 
-void Limiter::leave(Ticket* ticket, Moment moment) {
+void Limiter::leave(Ticket* ticket, LoadSnapshot moment) {
     HAMSTER_ASSERT(ticket->state != State::kQueued);
     if (std::exchange(ticket->is_admitted, false)) {
         --admitted_;
@@ -187,34 +187,34 @@ void Limiter::leave(Ticket* ticket, Moment moment) {
     ticket->state = State::kOutside;
 }
 
-void Limiter::go_away(Ticket* ticket, Moment moment) {
+void Limiter::release_slot_for_slow_client(Ticket* ticket, LoadSnapshot moment) {
     if (ticket->state != State::kWorking) return;
-    give_place(ticket);
+    release_slot(ticket);
     ticket->state = State::kAway;
     serve_queue(ticket->work, moment);
 }
 
 // It does not wait: its turn is not over. The next ones wait the longer for it.
-void Limiter::come_back(Ticket* ticket) {
-    if (ticket->state == State::kAway) take_place(ticket);
+void Limiter::reacquire_slot(Ticket* ticket) {
+    if (ticket->state == State::kAway) take_slot(ticket);
 }
 
-void Limiter::free_slow_places(Lane* lane, Us now) {
+void Limiter::free_slots_of_slow_clients(Lane* lane, Us now) {
     for (std::size_t i = lane->working.size(); i-- > 0;) {
         Ticket* const ticket = lane->working[i];
         if (ticket->away_from.load(std::memory_order_relaxed) > now) continue;
-        give_place(ticket);
+        release_slot(ticket);
         ticket->state = State::kAway;
     }
 }
 
-void Limiter::tick(Moment moment) {
+void Limiter::tick(LoadSnapshot moment) {
     if (moment.now - ticked_at_ < kTick / 2) return;  // several loops call it
     ticked_at_ = moment.now;
     for (const Class work : kClasses) {
         Lane& lane = lane_of(work);
         if (lane.queue.empty()) continue;
-        free_slow_places(&lane, moment.now);
+        free_slots_of_slow_clients(&lane, moment.now);
         serve_queue(work, moment);
         for (Ticket* const ticket : lane.queue.take_overdue(moment.now)) {
             refuse(ticket, moment.now);
@@ -223,7 +223,7 @@ void Limiter::tick(Moment moment) {
     }
 }
 
-Limiter::Figures Limiter::figures(Class work) const {
+Limiter::ClassStats Limiter::figures(Class work) const {
     const Lane& lane = lanes_[std::to_underlying(work)];
     return {options_.is_on ? lane.limit.value() : options_.crowd, lane.working.size(),
             lane.queue.size()};

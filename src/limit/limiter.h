@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "limit/adaptive_limit.h"
-#include "limit/delay_watch.h"
 #include "limit/fair_queue.h"
+#include "limit/latency_monitor.h"
 #include "limit/ticket.h"
 
 namespace hamster::limit {
@@ -49,14 +49,14 @@ struct Options {
 };
 
 // The current conditions, which the caller passes with each call.
-struct Moment {
+struct LoadSnapshot {
     Us now = 0;
     double memory_used = 0;  // of the memory for bodies, from 0 to 1
 };
 
 class Limiter {
   public:
-    struct Figures {
+    struct ClassStats {
         std::uint32_t limit = 0;
         std::size_t working = 0;
         std::size_t queued = 0;
@@ -65,23 +65,23 @@ class Limiter {
     explicit Limiter(Options options);
 
     // Requests a turn. Afterwards the ticket's state is kWorking, kQueued or kRefused.
-    void enter(Ticket* ticket, Moment moment);
+    void enter(Ticket* ticket, LoadSnapshot moment);
     // Begins a turn only if that is possible at once. Otherwise returns false and changes nothing.
-    bool try_enter(Ticket* ticket, Moment moment);
+    bool try_enter(Ticket* ticket, LoadSnapshot moment);
     // Releases the slot. The ticket stays admitted, and may enter again, also in another class.
-    void end_turn(Ticket* ticket, Moment moment);
+    void end_turn(Ticket* ticket, LoadSnapshot moment);
     // Call this when the request is over, or starts anew in another class. It must not be queued.
-    void leave(Ticket* ticket, Moment moment);
-    // go_away() releases the slot of a turn whose client has used up its grace period. come_back()
-    // takes a slot again, without waiting, when the client continues.
-    void go_away(Ticket* ticket, Moment moment);
-    void come_back(Ticket* ticket);
+    void leave(Ticket* ticket, LoadSnapshot moment);
+    // release_slot_for_slow_client() releases the slot of a turn whose client has used up its grace
+    // period. reacquire_slot() takes a slot again, without waiting, when the client continues.
+    void release_slot_for_slow_client(Ticket* ticket, LoadSnapshot moment);
+    void reacquire_slot(Ticket* ticket);
     // Takes the slots away from slow clients, and rejects the requests that have waited too long.
-    void tick(Moment moment);
+    void tick(LoadSnapshot moment);
     // Returns the tickets that were queued, and have since been given a slot or been rejected.
     std::vector<Ticket*> take_decided() { return std::exchange(decided_, {}); }
 
-    [[nodiscard]] Figures figures(Class work) const;
+    [[nodiscard]] ClassStats figures(Class work) const;
     [[nodiscard]] std::uint32_t admitted() const { return admitted_; }
     // Until when the node counts as overloaded, unless something else happens.
     [[nodiscard]] Us overloaded_until() const { return overloaded_until_; }
@@ -91,7 +91,7 @@ class Limiter {
     // Returns the counts by which repair throttles itself. `disturbs` says that repair is running,
     // so the next turns must not be learned as normal. Both counts are zero if there are no
     // clients, or too few to know the normal latency.
-    Delays delays(bool disturbs, Us now);
+    LatencyCounts delays(bool disturbs, Us now);
 
   private:
     // A number for each user. Only those above 0 take memory.
@@ -116,22 +116,22 @@ class Limiter {
 
     Lane& lane_of(Class work) { return lanes_[std::to_underlying(work)]; }
     [[nodiscard]] bool has_place(const Lane& lane, std::uint64_t user) const;
-    [[nodiscard]] bool may_admit(Class work, std::uint64_t user, Moment moment) const;
+    [[nodiscard]] bool may_admit(Class work, std::uint64_t user, LoadSnapshot moment) const;
     void begin_turn(Ticket* ticket, Us now);
-    void take_place(Ticket* ticket);
-    void give_place(Ticket* ticket);
+    void take_slot(Ticket* ticket);
+    void release_slot(Ticket* ticket);
     void measure(const Ticket& ticket, Us now);
     void refuse(Ticket* ticket, Us now);
-    void free_slow_places(Lane* lane, Us now);
-    void serve_queue(Class work, Moment moment);
+    void free_slots_of_slow_clients(Lane* lane, Us now);
+    void serve_queue(Class work, LoadSnapshot moment);
 
     Options options_;
     std::vector<Lane> lanes_;  // by class
     std::uint32_t admitted_ = 0;
     PerUser admitted_of_;
     std::vector<Ticket*> decided_;
-    DelayWatch small_turns_;
-    DelayWatch large_turns_;
+    LatencyMonitor small_turns_;
+    LatencyMonitor large_turns_;
     Us disturbed_until_ = 0;
     Us ticked_at_ = 0;
     Us overloaded_until_ = 0;

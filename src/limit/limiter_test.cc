@@ -30,7 +30,7 @@ class LimiterTest : public ::testing::Test {
     }
 
     Limiter limiter{{.range = Range{1, 1}}};
-    Moment moment{kSecond};
+    LoadSnapshot moment{kSecond};
     bool are_sending = false;
     std::deque<Ticket> tickets;
 };
@@ -56,8 +56,8 @@ TEST_F(LimiterTest, ALongLineIsCutAfterSecondsAndAShortOneMuchLater) {
     EXPECT_EQ(count(State::kRefused), 0);
     EXPECT_EQ(limiter.shedding_for(moment.now), 0);
     pass(kTick);
-    EXPECT_EQ(count(State::kRefused), 100 - std::ptrdiff_t{kShortLine});
-    EXPECT_EQ(limiter.take_decided().size(), 100 - kShortLine);
+    EXPECT_EQ(count(State::kRefused), 100 - std::ptrdiff_t{kShortQueueLength});
+    EXPECT_EQ(limiter.take_decided().size(), 100 - kShortQueueLength);
     EXPECT_EQ(other->state, State::kQueued);
     EXPECT_EQ(limiter.shedding_for(moment.now + kSecond), kSecond);
     EXPECT_EQ(limiter.shedding_for(moment.now + 11 * kSecond), 0);
@@ -67,7 +67,7 @@ TEST_F(LimiterTest, ALongLineIsCutAfterSecondsAndAShortOneMuchLater) {
 }
 
 TEST_F(LimiterTest, ALineHasAnEnd) {
-    for (std::size_t i = 0; i <= kLongestLine; ++i) enter(1);
+    for (std::size_t i = 0; i <= kMaxQueueLength; ++i) enter(1);
     EXPECT_EQ(enter(1)->state, State::kRefused);
     EXPECT_EQ(enter(2)->state, State::kQueued);
 }
@@ -76,13 +76,13 @@ TEST_F(LimiterTest, BodiesOnTheirWayWaitLongerAndSoDoOthersAmongThem) {
     enter(1);
     enter(1);
     are_sending = true;
-    for (std::size_t i = 0; i < 2 * kLongestLine; ++i) enter(1);
+    for (std::size_t i = 0; i < 2 * kMaxQueueLength; ++i) enter(1);
     are_sending = false;
     enter(1);
     pass(kSendingQueueWait - kTick);
     EXPECT_EQ(count(State::kRefused), 0);
     pass(kTick);
-    EXPECT_EQ(count(State::kQueued), std::ptrdiff_t{kShortLine});
+    EXPECT_EQ(count(State::kQueued), std::ptrdiff_t{kShortQueueLength});
 }
 
 TEST_F(LimiterTest, ALongLineOfBodiesIsOverloadThoughNoneIsRefused) {
@@ -102,21 +102,21 @@ TEST_F(LimiterTest, AShortLineOfBodiesIsNoOverload) {
     Ticket* const working = enter(1);
     enter(1);
     pass(kQueueWait);
-    limiter.go_away(working, moment);
+    limiter.release_slot_for_slow_client(working, moment);
     EXPECT_EQ(count(State::kQueued), 0);
     EXPECT_EQ(limiter.shedding_for(moment.now), 0);
     EXPECT_LT(limiter.overloaded_until(), moment.now);
 }
 
 // Ten seconds with 200 turns in each; how many of them were late.
-std::uint64_t late_among(DelayWatch* watch, Us* now, Us took, bool is_disturbed) {
+std::uint64_t late_among(LatencyMonitor* watch, Us* now, Us took, bool is_disturbed) {
     const std::uint64_t before = watch->delays().late;
     for (int i = 0; i < 2000; ++i) watch->add(took, *now += 5 * kMillisecond, is_disturbed);
     return watch->delays().late - before;
 }
 
-TEST(DelayWatch, LearnsOnlyWhileNoRepairDisturbs) {
-    DelayWatch watch;
+TEST(LatencyMonitor, LearnsOnlyWhileNoRepairDisturbs) {
+    LatencyMonitor watch;
     Us now = 0;
     EXPECT_FALSE(watch.has_clients(now));
     EXPECT_EQ(late_among(&watch, &now, 10 * kMillisecond, false), 0U);
@@ -132,8 +132,8 @@ TEST(DelayWatch, LearnsOnlyWhileNoRepairDisturbs) {
     EXPECT_FALSE(watch.has_clients(now + 2 * kSecond));
 }
 
-TEST(DelayWatch, TheStallsBeforeARepairAreNotNormal) {
-    DelayWatch watch;
+TEST(LatencyMonitor, TheStallsBeforeARepairAreNotNormal) {
+    LatencyMonitor watch;
     Us now = 0;
     late_among(&watch, &now, 10 * kMillisecond, false);
     for (int i = 0; i < 7 * 200; ++i) {
@@ -171,7 +171,7 @@ TEST_F(LimiterTest, ASlowClientLosesItsPlaceAndGetsItBackAtOnce) {
     pass(kTick);
     EXPECT_EQ(next->state, State::kWorking);
     EXPECT_EQ(slow->state, State::kAway);
-    limiter.come_back(slow);
+    limiter.reacquire_slot(slow);
     EXPECT_EQ(limiter.figures(Class::kLargeWrite).working, 2U);
 }
 
@@ -181,15 +181,16 @@ TEST_F(LimiterTest, ClassesDoNotWaitForEachOther) {
 
 TEST_F(LimiterTest, OneUsersSlowRequestsLeaveRoomForOthers) {
     limiter = Limiter({.crowd = 100});
-    for (int i = 0; i < 300; ++i) limiter.go_away(enter(1), moment);
+    for (int i = 0; i < 300; ++i) limiter.release_slot_for_slow_client(enter(1), moment);
     EXPECT_EQ(limiter.admitted(), 100U);
-    for (int i = 0; i < 30; ++i) limiter.go_away(enter(2), moment);
+    for (int i = 0; i < 30; ++i) limiter.release_slot_for_slow_client(enter(2), moment);
     EXPECT_EQ(limiter.admitted(), 125U);
 }
 
 TEST_F(LimiterTest, TheLastMemoryIsForUsersWhoHaveLittle) {
     limiter = Limiter({});
-    for (std::uint32_t i = 0; i < kCrowdedShare; ++i) limiter.go_away(enter(1), moment);
+    for (std::uint32_t i = 0; i < kCrowdedShare; ++i)
+        limiter.release_slot_for_slow_client(enter(1), moment);
     moment.memory_used = kCrowdedMemory;
     const Ticket* const large = enter(1);
     EXPECT_EQ(large->state, State::kQueued);

@@ -1,8 +1,8 @@
 hamster_room(mcadmin
     SOURCES
-        call.cc config_line.cc door.cc key_queue.cc route.cc
-        people/accounts.cc people/groups.cc people/holdings.cc people/key_plans.cc
-        people/policies.cc people/requests.cc people/routes.cc people/scene.cc people/users.cc
+        call.cc config_line.cc endpoint.cc key_derivation_queue.cc route.cc
+        people/service_accounts.cc people/groups.cc people/attachments.cc people/key_plans.cc
+        people/policies.cc people/requests.cc people/routes.cc people/plan_context.cc people/users.cc
         routes/quotas.cc routes/server.cc routes/webhooks.cc
     COLD .
     DEPS hamster_admin)

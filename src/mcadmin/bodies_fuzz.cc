@@ -13,8 +13,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         for (const auto& one : line->values) HAMSTER_ASSERT(text.contains(one.first));
     }
     static crypto::OsKeySource random;
-    const crypto::BoxKey key{crypto::recipe_of_box(text).value_or(crypto::new_box_recipe(&random)),
-                             random.key()};
+    const crypto::BoxKey key{
+        crypto::kdf_params_of_box(text).value_or(crypto::new_box_kdf_params(&random)),
+        random.key()};
     HAMSTER_ASSERT(!crypto::open_box(key, text));
     HAMSTER_ASSERT(crypto::open_box(key, crypto::seal_box(key, &random, text)) == text);
     return 0;

@@ -4,9 +4,9 @@
 #include <boost/json/serialize.hpp>
 
 #include "admin/api.h"
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "base/assert.h"
-#include "mcadmin/key_queue.h"
+#include "mcadmin/key_derivation_queue.h"
 
 namespace hamster::mcadmin {
 
@@ -35,7 +35,7 @@ iam::FaultCode code_of_status(int status) {
     }
 }
 
-Outcome<boost::json::value> outcome_of_answer(const admin::HttpAnswer& answer) {
+Outcome<boost::json::value> outcome_of_answer(const admin::HttpResponse& answer) {
     boost::system::error_code ignored;
     boost::json::value json = boost::json::parse(answer.body, ignored);
     if (answer.status == 200) return json;
@@ -51,9 +51,9 @@ bool has_plain_bodies(const Call& call) {
     return call.head->header("x-amz-hamster-plain-bodies") == "true";
 }
 
-Task<Outcome<crypto::BoxKey>> derived_key(const Call* call, crypto::BoxRecipe recipe) {
-    auto deriving = call->shared->key_queue.derive(call->who().user, call->signer->key().secret,
-                                                   std::move(recipe));
+Task<Outcome<crypto::BoxKey>> derived_key(const Call* call, crypto::BoxKdfParams recipe) {
+    auto deriving = call->shared->key_derivations.derive(
+        call->who().user, call->signer->key().secret, std::move(recipe));
     auto key = co_await runtime::run_on(call->shared->control->executor, std::move(deriving));
     if (key) co_return std::move(*key);
     co_return s3::refuse(s3::ErrorCode::kSlowDown,
@@ -91,7 +91,7 @@ s3::VerifiedQuery Call::query(std::string_view method) const {
 }
 
 Task<Outcome<>> Call::admit(const admin::Operation* operation) const {
-    last_asked = operation;
+    last_operation = operation;
     const s3::VerifiedQuery asking = query();
     const auto answer = co_await runtime::run_on(shared->control->executor,
                                                  shared->api.admit(&asking, operation, kVia));
@@ -99,14 +99,14 @@ Task<Outcome<>> Call::admit(const admin::Operation* operation) const {
     co_return Outcome<>{};
 }
 
-Task<Outcome<boost::json::value>> Call::ask(const admin::Operation* operation,
-                                            boost::json::value request) const {
-    last_asked = operation;
+Task<Outcome<boost::json::value>> Call::run_operation(const admin::Operation* operation,
+                                                      boost::json::value request) const {
+    last_operation = operation;
     const s3::VerifiedQuery asking = query(operation->method);
     auto calling = shared->api.call(&asking, std::string(operation->path),
                                     boost::json::serialize(request), kVia);
     const auto answer = co_await runtime::run_on(shared->control->executor, std::move(calling));
-    if (!operation->has(admin::kLongAnswer)) co_return outcome_of_answer(answer);
+    if (!operation->has(admin::kLongResponse)) co_return outcome_of_answer(answer);
     auto read = [&answer] { return outcome_of_answer(answer); };
     auto outcome =
         co_await runtime::run_blocking(&context->world->pool, read, runtime::WorkKind::kComputes);
@@ -115,7 +115,7 @@ Task<Outcome<boost::json::value>> Call::ask(const admin::Operation* operation,
 
 Task<Outcome<std::string>> Call::open_body() const {
     if (has_plain_bodies(*this)) co_return body;
-    if (auto recipe = crypto::recipe_of_box(body)) {
+    if (auto recipe = crypto::kdf_params_of_box(body)) {
         CO_TRY_ASSIGN(auto derived, co_await derived_key(this, std::move(*recipe)));
         if (auto text = crypto::open_box(derived, body)) {
             body_key = derived;
@@ -125,7 +125,7 @@ Task<Outcome<std::string>> Call::open_body() const {
     co_return iam::refuse(kBadBody, "The body must be encrypted with the secret key that signs.");
 }
 
-Answered Call::sealed_reply(std::string text) const {
+ReplyTask Call::sealed_reply(std::string text) const {
     s3::Reply reply;
     reply.header("Content-Type", "application/octet-stream");
     if (has_plain_bodies(*this)) {
@@ -133,7 +133,8 @@ Answered Call::sealed_reply(std::string text) const {
         co_return std::move(reply);
     }
     Outcome<crypto::BoxKey> key = body_key.value_or(crypto::BoxKey());
-    if (!body_key) key = co_await derived_key(this, crypto::new_box_recipe(shared->keys.random));
+    if (!body_key)
+        key = co_await derived_key(this, crypto::new_box_kdf_params(shared->keys.random));
     CO_TRY(key);
     reply.body = crypto::seal_box(*key, shared->keys.random, text);
     co_return std::move(reply);

@@ -1,7 +1,7 @@
 // The context of one request to MinIO's admin API (`mc admin`), which Hamster serves by translating
 // it to its own admin operations. A route's handler gets it on the request's I/O loop, after the
 // signature and the body's hash are verified. Nothing is authorized yet: the admin operations that
-// the handler runs with ask() authorize the caller and write the audit records.
+// the handler runs with run_operation() authorize the caller and write the audit records.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -12,7 +12,7 @@
 
 #include "admin/operation.h"
 #include "iam/fault.h"
-#include "mcadmin/door.h"
+#include "mcadmin/endpoint.h"
 
 namespace hamster::mcadmin {
 
@@ -26,7 +26,7 @@ inline constexpr iam::FaultCode kConflict{"XMinioAdminConflict", 409};
 inline constexpr iam::FaultCode kUnavailable{"ServiceUnavailable", 503};
 
 // The result of a handler. An error is sent as MinIO's JSON, with its code, status and message.
-using Answered = runtime::Task<iam::Outcome<s3::Reply>>;
+using ReplyTask = runtime::Task<iam::Outcome<s3::Reply>>;
 
 s3::Reply json_reply(const boost::json::value& json);
 // Parses a JSON object. Fails with `kBadBody`.
@@ -36,12 +36,13 @@ iam::Outcome<boost::json::object> object_in(std::string_view text);
 struct Call {
     Shared* shared = nullptr;
     s3::Context* context = nullptr;
-    s3::Visit* visit = nullptr;
+    s3::EndpointRequest* visit = nullptr;
     const s3::RequestHead* head = nullptr;
     const s3::VerifiedSession* signer = nullptr;
-    std::string body = {};                                 // as it was sent
-    mutable std::optional<crypto::BoxKey> body_key = {};   // cached, to encrypt the reply too
-    mutable const admin::Operation* last_asked = nullptr;  // named in the audit record of a refusal
+    std::string body = {};                                // as it was sent
+    mutable std::optional<crypto::BoxKey> body_key = {};  // cached, to encrypt the reply too
+    mutable const admin::Operation* last_operation =
+        nullptr;  // named in the audit record of a refusal
 
     [[nodiscard]] const s3::Identity& who() const { return signer->identity(); }
     // Returns a parameter of the URL's query, or "" if it is missing.
@@ -56,17 +57,17 @@ struct Call {
     runtime::Task<iam::Outcome<std::string>> open_body() const;
     // Returns status 200 with `text`, encrypted. It can fail with SlowDown, but not after
     // open_body().
-    Answered sealed_reply(std::string text) const;
+    ReplyTask sealed_reply(std::string text) const;
 
     // Runs an admin operation as the caller. Fails with AccessDenied, `kInvalidArgument`,
     // `kNotFound`, `kConflict` or a server error, with the operation's message.
-    runtime::Task<iam::Outcome<boost::json::value>> ask(const admin::Operation* operation,
-                                                        boost::json::value request) const;
+    runtime::Task<iam::Outcome<boost::json::value>> run_operation(const admin::Operation* operation,
+                                                                  boost::json::value request) const;
     template <class Parts, class Request, class Answer>
-    runtime::Task<iam::Outcome<Answer>> ask(admin::Handler<Parts, Request, Answer> handler,
-                                            Request request) const {
-        CO_TRY_ASSIGN(auto json, co_await ask(&admin::operation_of(handler),
-                                              admin::to_json(std::move(request))));
+    runtime::Task<iam::Outcome<Answer>> run_operation(
+        admin::Handler<Parts, Request, Answer> handler, Request request) const {
+        CO_TRY_ASSIGN(auto json, co_await run_operation(&admin::operation_of(handler),
+                                                        admin::to_json(std::move(request))));
         CO_TRY_ASSIGN(Answer answer, admin::from_json<Answer>(json));
         co_return answer;
     }

@@ -1,6 +1,6 @@
 #include "mcadmin/config_line.h"
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/text.h"
 
 namespace hamster::mcadmin {
@@ -10,7 +10,7 @@ namespace {
 // With the blanks after it.
 std::string_view take_config_word(std::string_view* rest) {
     const std::string_view word = rest->substr(0, rest->find_first_of(" \t"));
-    *rest = base::without_blanks(rest->substr(word.size()));
+    *rest = base::trim_whitespace(rest->substr(word.size()));
     return word;
 }
 
@@ -26,7 +26,7 @@ Result<std::string> take_config_value(std::string_view* rest) {
         const std::size_t end = rest->find(rest->front(), 1);
         if (end == std::string_view::npos) return fail(Code::kInvalid, "A quote is not closed.");
         std::string value(rest->substr(1, end - 1));
-        *rest = base::without_blanks(rest->substr(end + 1));
+        *rest = base::trim_whitespace(rest->substr(end + 1));
         return value;
     }
     std::string value(take_config_word(rest));
@@ -43,7 +43,7 @@ Result<std::string> take_config_value(std::string_view* rest) {
 }
 
 Result<ConfigLine> take_config_subject(std::string_view* rest) {
-    *rest = base::without_blanks(*rest);
+    *rest = base::trim_whitespace(*rest);
     if (rest->contains('\n')) return fail(Code::kInvalid, "Send one line at a time.");
     const std::string_view subject = take_config_word(rest);
     const std::size_t colon = subject.find(':');

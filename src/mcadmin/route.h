@@ -1,6 +1,6 @@
 // The routing table for the part of MinIO's admin API (`mc admin`) that Hamster serves. It maps an
 // HTTP method and a path to a handler. Each subject (identities, quotas, server, webhooks) defines
-// its routes in its own file, and mcadmin/door.h looks requests up here.
+// its routes in its own file, and mcadmin/endpoint.h looks requests up here.
 #pragma once
 
 #include <span>
@@ -13,7 +13,7 @@ namespace hamster::mcadmin {
 struct Route {
     std::string_view method;
     std::string_view name;  // what follows /minio/admin/v3/
-    Answered (*handler)(Call* call);
+    ReplyTask (*handler)(Call* call);
     // The allowed URL parameters, separated by spaces. Others are refused.
     std::string_view parameters = {};
 };

@@ -24,7 +24,7 @@
 
 namespace hamster::meta {
 
-class Wire;  // meta/replica/replica.h
+class PeerTransport;  // meta/replica/replica.h
 class Replica;
 
 class Group {
@@ -67,8 +67,8 @@ class Group {
 };
 
 // Chooses the group for work that an operator may have requested. `through` is the group that
-// attributes commands to the requester (replica/on_behalf.h). If it is null, nobody has requested
-// the work, and the node's `own` group is used.
+// attributes commands to the requester (replica/attributing_group.h). If it is null, nobody has
+// requested the work, and the node's `own` group is used.
 inline Group* either(Group* through, Group* own) { return through != nullptr ? through : own; }
 
 // Checkpoints protect the metadata of a node that is the only voter, because no other node has a
@@ -98,8 +98,8 @@ struct GroupOptions {
     // replicated yet. If this is false, a group that names no members has this node as its sole
     // voter.
     bool is_newcomer = false;
-    base::LogIndex floor{};  // it does not vote until its log has this entry: raft/core.h
-    Wire* wire = nullptr;    // to the other nodes; null: there are none
+    base::LogIndex floor{};         // it does not vote until its log has this entry: raft/core.h
+    PeerTransport* wire = nullptr;  // to the other nodes; null: there are none
     runtime::Micros raft_tick{50'000};
     std::uint32_t level = kLevel;  // the highest format level that this node supports
     CheckpointOptions checkpoints;

@@ -1,14 +1,14 @@
 hamster_room(node
     SOURCES
-        addresses.cc aside.cc console_site.cc data_dir.cc first_buckets.cc bucket_folders.cc form.cc front.cc hold.cc init.cc
-        level_promise.cc node.cc recover.cc reserve.cc root_marks.cc saved_flags.cc sealing.cc sizes.cc stop_check.cc
-        failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc waiting.cc service.cc
-        disks/bays.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
-        disks/open_set.cc disks/rules.cc disks/stale.cc disks/accepted_loss.cc declarations.cc declared_keys.cc
+        addresses.cc set_aside.cc console_server.cc data_dir.cc initial_buckets.cc bucket_folders.cc cluster_formation.cc front.cc hold.cc init.cc
+        level_promise.cc node.cc recover.cc space_reserve.cc root_marks.cc saved_flags.cc sealing.cc sizes.cc stop_check.cc
+        failed_disk.cc lost_vote.cc spares.cc upkeep.cc version.cc startup_wait.cc service.cc
+        disks/disk_supervisor.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
+        disks/open_set.cc disks/rules.cc disks/stale.cc disks/accepted_loss.cc declaration_applier.cc declared_keys.cc
         disks/shard_space.cc disks/lost_disks.cc blocked_member.cc
         inventory.cc
-        history/body_copier.cc history/comparison.cc history/examination.cc history/histories.cc history/places.cc
-        history/restorer.cc disks/metadata_scrub.cc disks/bays_read_only.cc disks/read_only_disk.cc
+        history/body_copier.cc history/comparison.cc history/examination.cc history/histories.cc history/locations.cc
+        history/restorer.cc disks/metadata_scrub.cc disks/disk_supervisor_read_only.cc disks/read_only_disk.cc
     COLD .
     DEPS hamster_console hamster_mcadmin)
 set_source_files_properties(version.cc PROPERTIES
@@ -17,5 +17,5 @@ hamster_test(node
     SOURCES
         addresses_test.cc admin_cost_test.cc admin_race_test.cc admin_rights_test.cc data_dir_test.cc
         callers_test.cc cold_rows_test.cc damaged_index_test.cc doubted_leader_test.cc jobs_test.cc known_damage_test.cc
-        node_test.cc reserve_test.cc saved_flags_test.cc service_test.cc disks/rules_test.cc history/histories_test.cc
+        node_test.cc space_reserve_test.cc saved_flags_test.cc service_test.cc disks/rules_test.cc history/histories_test.cc
         spares_test.cc sessions_test.cc webhooks_test.cc)

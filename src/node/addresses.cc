@@ -25,7 +25,7 @@ std::string explicit_address(const Options& options) {
 
 }  // namespace
 
-std::string told_address(const Options& options) {
+std::string configured_address(const Options& options) {
     std::string address = explicit_address(options);
     if (!address.empty()) return address;
     address = options.peers.entry_called(options.name);
@@ -36,9 +36,9 @@ std::string told_address(const Options& options) {
     return fits ? address : std::string();
 }
 
-Result<std::string> announced_address(const Options& options, const std::string& before) {
+Result<std::string> advertised_address(const Options& options, const std::string& before) {
     if (explicit_address(options).empty() && options.peers.has(before)) return before;
-    if (std::string told = told_address(options); !told.empty()) return told;
+    if (std::string told = configured_address(options); !told.empty()) return told;
     if (!before.empty() && !is_on_loopback(before)) return before;
     if (const auto listen = base::parse_address(options.listen)) {
         const auto address =

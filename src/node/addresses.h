@@ -13,11 +13,11 @@ namespace hamster::node {
 
 // Returns the advertised address if the options state it: -advertise, a -listen that names one
 // address, or the entry of -peers that has this node's name. Otherwise returns an empty string.
-std::string told_address(const Options& options);
+std::string configured_address(const Options& options);
 
 // Returns the address to advertise, falling back on the previous one or on the host name. `before`
 // is the previous one, and is empty for a new node.
-Result<std::string> announced_address(const Options& options, const std::string& before);
+Result<std::string> advertised_address(const Options& options, const std::string& before);
 
 // A node that is known by a DNS name listens on all addresses, because the name may later resolve
 // to another one.

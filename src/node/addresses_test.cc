@@ -37,7 +37,7 @@ TEST(Addresses, FollowTheOptionsThenWhatWasBefore) {
         options.listen = one.listen;
         options.advertise = one.advertise;
         options.peers.addresses = one.peers;
-        const auto announced = announced_address(options, one.before);
+        const auto announced = advertised_address(options, one.before);
         EXPECT_EQ(announced.value_or(""), one.announced);
         if (announced) {
             EXPECT_EQ(listen_address(options, *announced), one.listens_on);

@@ -94,7 +94,7 @@ TEST(AdminRace, ADeletedUserLeavesNoKey) {
         ASSERT_EQ(status_of(scene.ask(on_user("create", "ada"))), 200);
         race(&scene, to_control("/v1/keys/create", R"({"name":"ada"})"), on_user("delete", "ada"),
              round);
-        EXPECT_TRUE(scene.node->metadata().here().lasting_credentials().value().empty());
+        EXPECT_TRUE(scene.node->metadata().here().long_term_credentials().value().empty());
     }
 }
 

@@ -32,7 +32,7 @@ bool is_about_disks(const Error& error) {
 
 Task<Result<bool>> can_rejoin(runtime::World* control, DiskOptions disks,
                               cluster::Unsealer unsealer) {
-    const auto left = co_await look_at_remaining_disks(disks);
+    const auto left = co_await inspect_remaining_disks(disks);
     // A start from such a disk would be a recovery of its own, which the others could follow.
     if (!left || left->has_disk_of_lone_node) co_return false;
     runtime::Disk* const disk = &left->drive->disk();
@@ -51,7 +51,7 @@ Task<bool> BlockedMember::wait(Error error) {
     // A command that the operator runs meanwhile holds the lock of the disks.
     const bool is_locked = pauses_ > 0 && error.code == Code::kConflict;
     if (options_->is_isolated || (!is_about_disks(error) && !is_locked)) co_return false;
-    auto left = co_await look_at_remaining_disks(options_->disks);
+    auto left = co_await inspect_remaining_disks(options_->disks);
     if (left && left->members.size() > 1 && !left->is_isolated) has_seen_member_ = true;
     if (!has_seen_member_ && (left || options_->peers.addresses.size() <= 1)) co_return false;
     left.reset();

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "node/service.h"
-#include "node/waiting.h"
+#include "node/startup_wait.h"
 
 namespace hamster::node {
 
@@ -32,7 +32,7 @@ class BlockedMember {
 
     const Process* process_;
     const Options* options_;
-    Waiting waiting_;
+    StartupWait waiting_;
     bool has_seen_member_ = false;
     int pauses_ = 0;
     bool has_rejoined_ = false;

@@ -16,7 +16,7 @@ using runtime::Task;
 
 namespace {
 
-// No listing shows it: runtime/real/strays.cc.
+// No listing shows it: runtime/real/ignored_names.cc.
 constexpr std::string_view kNewBucketsDir = ".new-buckets";
 
 // docs/formats/data-directory.md

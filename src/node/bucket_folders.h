@@ -1,7 +1,7 @@
 // Finds empty folders at the top of a data disk, so that the node can create a bucket for each.
 // Setups written for MinIO create buckets this way, with `mkdir`. A folder is removed once its
 // bucket exists, so that a deleted bucket does not come back. The buckets themselves are created in
-// first_buckets.h. Runs on the control loop.
+// initial_buckets.h. Runs on the control loop.
 #pragma once
 
 #include <memory>

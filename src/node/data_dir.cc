@@ -14,7 +14,7 @@
 #include "base/hash.h"
 #include "cluster/membership/copy_files.h"
 #include "cluster/membership/epoch.h"
-#include "cluster/membership/witness_file.h"
+#include "cluster/membership/rollback_file.h"
 #include "cluster/trust/trust.h"
 #include "disks/disk_set.h"
 #include "node/saved_flags.h"
@@ -68,12 +68,12 @@ bool is_ours(std::string_view name) {
                                cluster::kCaFile,
                                cluster::kOtherCaFile,
                                cluster::kRenewalFile,
-                               cluster::kAcquaintancesFile,
+                               cluster::kKnownMembersFile,
                                cluster::kEpochFile,
                                cluster::kBirthFile,
                                cluster::kCopyFile,
                                cluster::kIsolatedFile,
-                               cluster::kWitnessFile};
+                               cluster::kRollbackFile};
     return std::ranges::find(kOurs, name) != kOurs.end() || name.ends_with(".tmp") ||
            name.ends_with(".spare");
 }
@@ -207,7 +207,7 @@ Task<Result<Identity>> claim_data_dir(runtime::Disk* disk, std::uint32_t known) 
     co_return identity;
 }
 
-Task<Result<void>> note_format(runtime::Disk* disk, Identity identity) {
+Task<Result<void>> write_format_file(runtime::Disk* disk, Identity identity) {
     CO_TRY(co_await drop_spare(disk, std::string(kFormatFile)));
     co_return co_await runtime::write_file(disk, std::string(kFormatFile),
                                            format_identity(identity));
@@ -268,7 +268,7 @@ Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top) {
     co_return Result<void>{};
 }
 
-Task<Result<bool>> claim_if_unmade(runtime::Disk* disk) {
+Task<Result<bool>> claim_if_uninitialized(runtime::Disk* disk) {
     CO_TRY_ASSIGN(const std::vector<std::string> names, co_await names_in(disk));
     const bool has_stores = holds(names, kMetaDir) || holds(names, kShardsDir);
     if (holds(names, kFormatFile) || (has_stores && !holds(names, kFoundingFile))) co_return false;

@@ -10,7 +10,7 @@
 //   cluster.epoch    the recovery epoch, after a recovery (cluster/membership/epoch.h)
 //   node.told        the flags that `serve` was last given (saved_flags.h)
 //   lock             held by the process that uses the directory
-//   reserve          space that is released when the disk fills up (reserve.h)
+//   reserve          space that is released when the disk fills up (space_reserve.h)
 //   meta/  shards/   the metadata store and the shard store
 //   checkpoints/     copies of the metadata (meta/recovery/checkpoints.h)
 //   admin.sock       the control socket of the running node
@@ -34,7 +34,8 @@ inline constexpr std::size_t kMaxFormatBytes = 4096;
 // creates it with `hamster hold-level`.
 inline constexpr std::string_view kHoldFile = "level.held";
 inline constexpr std::string_view kFoundingFile = "hamster.founding";  // an init under way
-// While this file exists, the node waits for its peers and has served no client (form.h).
+// While this file exists, the node waits for its peers and has served no client
+// (cluster_formation.h).
 inline constexpr std::string_view kFormingFile = "cluster.forming";
 using cluster::kSecretFile;
 inline constexpr std::string_view kLockFile = "lock";
@@ -79,11 +80,11 @@ Result<Identity> parse_identity(std::string_view text, std::uint32_t known = met
 runtime::Task<Result<Identity>> claim_data_dir(runtime::Disk* disk,
                                                std::uint32_t known = meta::kLevel);
 // Rewrites the format file with `identity`. The change is durable on return.
-runtime::Task<Result<void>> note_format(runtime::Disk* disk, Identity identity);
+runtime::Task<Result<void>> write_format_file(runtime::Disk* disk, Identity identity);
 
 // Returns true and takes the lock if the directory is empty or holds only the remains of an
 // interrupted init or join. Returns false if it has or had a node. Foreign files are an error.
-runtime::Task<Result<bool>> claim_if_unmade(runtime::Disk* disk);
+runtime::Task<Result<bool>> claim_if_uninitialized(runtime::Disk* disk);
 // Removes the remains of an interrupted init or join. This is safe, because such a node has never
 // voted and holds no data.
 runtime::Task<Result<void>> discard_unfinished(runtime::Disk* disk);

@@ -83,9 +83,9 @@ Result<std::set<std::string>> SeenKeys::set_by_others(const meta::View& view,
     return found;
 }
 
-Result<std::vector<std::string>> SeenKeys::leave_out_ended(const meta::View& view,
-                                                           const admin::Identities& identities,
-                                                           transfer::Declaration* wanted) const {
+Result<std::vector<std::string>> SeenKeys::leave_out_revoked(const meta::View& view,
+                                                             const admin::Identities& identities,
+                                                             transfer::Declaration* wanted) const {
     std::vector<std::string> ended;
     std::set<std::string> revoked;
     std::set<std::string> unseen;

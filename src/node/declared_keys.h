@@ -28,9 +28,9 @@ class SeenKeys {
 
     // Removes from `wanted` whatever would restore a revoked or replaced pair, and returns their
     // access key ids. If the store lacks a key, this may read the whole change feed.
-    Result<std::vector<std::string>> leave_out_ended(const meta::View& view,
-                                                     const admin::Identities& identities,
-                                                     transfer::Declaration* wanted) const;
+    Result<std::vector<std::string>> leave_out_revoked(const meta::View& view,
+                                                       const admin::Identities& identities,
+                                                       transfer::Declaration* wanted) const;
     // Returns lines for node.applied for the pairs of `wanted` that have none yet. `view` must be
     // from after `wanted` was applied.
     [[nodiscard]] Result<std::string> new_lines(const meta::View& view,

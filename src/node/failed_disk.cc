@@ -31,14 +31,14 @@ bool is_store_error(const Error& error) {
     return error.reason == Reason::kStoreError || error.reason == Reason::kStoreDeviceError;
 }
 
-Error name_damaged_metadata(Error error) {
+Error explain_damaged_metadata(Error error) {
     if (error.code != Code::kCorrupt || has_advice(error)) return error;
     return base::fail_with_advice(error.code, Reason::kMetadataDamaged,
                                   error.context + ". Nothing has been changed")
         .error();
 }
 
-Error name_failed_disk(Error error) {
+Error explain_disk_failure(Error error) {
     if (has_advice(error)) return error;
     if (error.code == Code::kNoSpace) {
         return base::fail_with_advice(
@@ -62,7 +62,7 @@ runtime::Task<Error> examine_failed_start(runtime::Disk* disk, Error error) {
     // The service moves the store of a node with several disks, and must know that it has failed.
     if (error.code == Code::kIo && is_store_error(error)) co_return error;
     if (error.code == Code::kNoSpace || (disk->errors() == 0 && !tells_of_device(error)))
-        co_return name_failed_disk(std::move(error));
+        co_return explain_disk_failure(std::move(error));
     if (error.code == Code::kIo) co_return as_failed_disk(error);
     // A file system that has met errors may have turned read-only.
     if (error.code != Code::kCorrupt && error.code != Code::kDenied) co_return error;

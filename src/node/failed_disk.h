@@ -9,13 +9,13 @@
 namespace hamster::node {
 
 // Rewrites the errors of a full, read-only or failing disk, and returns others unchanged. Pure.
-Error name_failed_disk(Error error);
-// Like name_failed_disk(), but also tries a write, to recognize a failing disk behind what looks
-// like one damaged file.
+Error explain_disk_failure(Error error);
+// Like explain_disk_failure(), but also tries a write, to recognize a failing disk behind what
+// looks like one damaged file.
 runtime::Task<Error> examine_failed_start(runtime::Disk* disk, Error error);
 
 // Adds recovery advice to an error from opening the metadata, if it reports corruption.
-Error name_damaged_metadata(Error error);
+Error explain_damaged_metadata(Error error);
 // Whether it comes from RocksDB, whose errors Disk::errors() does not count.
 bool is_store_error(const Error& error);
 

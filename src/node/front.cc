@@ -12,8 +12,9 @@ using runtime::Task;
 
 namespace {
 
-s3::ServerOptions with_doors(s3::ServerOptions options, s3::Door* door, s3::Door* minio_admin) {
-    options.door = door;
+s3::ServerOptions with_endpoints(s3::ServerOptions options, s3::Endpoint* endpoint,
+                                 s3::Endpoint* minio_admin) {
+    options.endpoint = endpoint;
     options.minio_admin = minio_admin;
     return options;
 }
@@ -22,9 +23,10 @@ s3::ServerOptions with_doors(s3::ServerOptions options, s3::Door* door, s3::Door
 
 Front::Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
              base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
-             const admin::RootPairs* root, meta::Group* metadata,
+             const admin::RootKeyPairs* root, meta::Group* metadata,
              const admin::Identities* identities, iam::Fetch fetch,
-             const s3::ServerOptions& options, const console::Site* site, mcadmin::Shared* mc_admin)
+             const s3::ServerOptions& options, const console::SharedState* site,
+             mcadmin::Shared* mc_admin)
     : world_(world),
       context_{world,
                metadata,
@@ -37,20 +39,20 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
                &identities->generation()},
       credentials_(root, metadata, identities),
       iam_(&context_, identities->key_maker(), std::move(fetch)),
-      door_(site != nullptr ? std::make_unique<console::Door>(site, &context_) : nullptr),
-      mc_door_(mc_admin != nullptr ? std::make_unique<mcadmin::Door>(mc_admin, &context_)
-                                   : nullptr),
+      endpoint_(site != nullptr ? std::make_unique<console::Endpoint>(site, &context_) : nullptr),
+      mc_endpoint_(mc_admin != nullptr ? std::make_unique<mcadmin::Endpoint>(mc_admin, &context_)
+                                       : nullptr),
       server_(&context_, &credentials_,
               options.serves_websites ? s3::website::serve_page : s3::run_operation,
-              with_doors(options, door_.get(), mc_door_.get())) {
+              with_endpoints(options, endpoint_.get(), mc_endpoint_.get())) {
     context_.queries = &iam_;
     context_.is_of_console = site != nullptr;
     context_.is_of_website = options.serves_websites;
 }
 
-void Front::answer_sites(transfer::Context transfers) {
+void Front::serve_first_site(transfer::Context transfers) {
     transfers.world = world_;
-    site_desk_ = std::make_unique<transfer::SiteDesk>(std::move(transfers));
+    site_desk_ = std::make_unique<transfer::SiteServer>(std::move(transfers));
     context_.site = site_desk_.get();
 }
 

@@ -12,14 +12,14 @@
 #include "admin/credentials.h"
 #include "base/metrics.h"
 #include "base/result.h"
-#include "console/door.h"
+#include "console/endpoint.h"
 #include "iam/service.h"
-#include "mcadmin/door.h"
+#include "mcadmin/endpoint.h"
 #include "objects/service.h"
 #include "runtime/world.h"
 #include "s3/front/context.h"
 #include "s3/front/server.h"
-#include "transfer/site/desk.h"
+#include "transfer/site/site_server.h"
 
 namespace hamster::node {
 
@@ -30,16 +30,16 @@ class Front {
     // admin API is off.
     Front(runtime::World* world, objects::Service* objects, const s3::Settings* settings,
           base::Metrics* metrics, keys::KeyRing* keys, const admin::HealthChecks* checks,
-          const admin::RootPairs* root, meta::Group* metadata, const admin::Identities* identities,
-          iam::Fetch fetch, const s3::ServerOptions& options, const console::Site* site,
-          mcadmin::Shared* mc_admin);
+          const admin::RootKeyPairs* root, meta::Group* metadata,
+          const admin::Identities* identities, iam::Fetch fetch, const s3::ServerOptions& options,
+          const console::SharedState* site, mcadmin::Shared* mc_admin);
 
     // Call these four before open(). What they are given must outlive the front end.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
     // Serves the requests of the first site (the one that takes writes) when this is its replica.
-    void answer_sites(transfer::Context transfers);
+    void serve_first_site(transfer::Context transfers);
     void trace_to(s3::Trace* trace) { context_.trace = trace; }
-    void mend_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
+    void repair_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
 
     // Binds the address. Connections wait until serve().
     runtime::Task<Result<void>> open(std::string address, runtime::TlsServer* tls);
@@ -60,9 +60,9 @@ class Front {
     s3::Context context_;
     admin::Credentials credentials_;
     iam::Service iam_;
-    std::unique_ptr<transfer::SiteDesk> site_desk_;
-    std::unique_ptr<console::Door> door_;
-    std::unique_ptr<mcadmin::Door> mc_door_;
+    std::unique_ptr<transfer::SiteServer> site_desk_;
+    std::unique_ptr<console::Endpoint> endpoint_;
+    std::unique_ptr<mcadmin::Endpoint> mc_endpoint_;
     s3::Server server_;
     std::unique_ptr<runtime::Listener> listener_;
 };

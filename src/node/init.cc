@@ -181,7 +181,7 @@ void bring_disks(const Options& options, const base::NodeId& node, proto::Node* 
     const std::vector<disks::Member> members = members_of(options, node);
     if (members.size() == 1) return;
     self->clear_capacity_bytes();
-    for (proto::Disk& disk : news_among(rows_of(members, options), *self)) {
+    for (proto::Disk& disk : changed_disk_rows(rows_of(members, options), *self)) {
         self->set_capacity_bytes(self->capacity_bytes() + disk.capacity_bytes());
         self->set_last_disk_number(disk.number());
         *self->add_disks() = std::move(disk);
@@ -199,7 +199,7 @@ Result<proto::Node> describe_self(runtime::World* control, const Options& option
     self.set_name(cluster::without_retired_mark(self.name(), node));
     if (!options.name.empty()) self.set_name(options.name);
     if (self.name().empty()) self.set_name(unique_default_name(options, node));
-    TRY_ASSIGN(*self.mutable_address(), announced_address(options, self.address()));
+    TRY_ASSIGN(*self.mutable_address(), advertised_address(options, self.address()));
     if (options.zone) self.set_zone(*options.zone);
     if (options.capacity_bytes != 0) self.set_capacity_bytes(options.capacity_bytes);
     if (before == nullptr) bring_disks(options, node, &self);
@@ -248,7 +248,7 @@ Task<Result<void>> inherit_provenance(runtime::Disk* disk, std::uint32_t of_memb
 }
 
 Task<Result<void>> keep_welcome(runtime::World* control, crypto::KeySource* keys,
-                                cluster::Welcome welcome, crypto::SigningKey key,
+                                cluster::JoinGrant welcome, crypto::SigningKey key,
                                 cluster::KeySealing sealing) {
     runtime::Disk* const disk = &control->disk;
     const auto to_file = [keys, &sealing](const crypto::Key256& secret) {
@@ -264,7 +264,7 @@ Task<Result<void>> keep_welcome(runtime::World* control, crypto::KeySource* keys
     if (!epoch.steps().empty()) {
         CO_TRY(co_await cluster::store_epoch(disk, std::move(epoch)));
     }
-    CO_TRY(co_await cluster::store_acquaintances(disk, std::move(welcome.acquaintances)));
+    CO_TRY(co_await cluster::store_known_members(disk, std::move(welcome.acquaintances)));
     cluster::Credentials credentials{std::move(welcome.ca), std::move(welcome.certificate),
                                      std::move(key), std::move(welcome.other_ca)};
     auto stored =
@@ -303,7 +303,7 @@ Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource*
                                              fmt::format("{}/{}", kMetaDir, kNeverRunFile), "\n");
     }
     CO_TRY(saved);
-    cluster::JoinWishes wishes{options.replaces, !options.accepts_less};
+    cluster::JoinOptions wishes{options.replaces, !options.accepts_less_redundancy};
     auto joined = co_await cluster::join(control, decoded, key, self, wishes);
     // A member may have the name of the host. Any other reason for the refusal comes again.
     if (!joined && joined.error().code == Code::kDenied && self.name() != fallback_name) {

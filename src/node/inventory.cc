@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "base/advice.h"
+#include "base/file_checksum.h"
 #include "base/log.h"
 #include "base/reason.h"
-#include "base/summed.h"
 #include "base/units.h"
 #include "cluster/membership/copy_files.h"
-#include "disks/mirror/reach.h"
+#include "disks/mirror/file_scope.h"
 
 namespace hamster::node {
 
@@ -71,7 +71,7 @@ Task<Result<void>> write_inventory_file(runtime::Disk* disk, std::string path, s
     CO_TRY_ASSIGN(const auto file, co_await disk->open(path, runtime::Disk::Mode::kCreate));
     const auto inode = co_await disk->inode(path);
     CO_TRY(inode);
-    const std::string content = base::with_sum(inventory_head(*inode) + lines);
+    const std::string content = base::with_checksum(inventory_head(*inode) + lines);
     std::vector<base::Bytes> pieces{base::as_bytes(content)};
     auto done = co_await file->write(0, std::move(pieces));
     if (done) done = co_await file->sync();
@@ -84,7 +84,7 @@ Task<FileSizes> inventory_of_copy(runtime::Disk* disk) {
     FileSizes sizes;
     for (const std::string_view path : kInventoryFiles) {
         const auto file = co_await runtime::read_file(disk, std::string(path), kMostInventoryBytes);
-        const std::string text = base::without_sum(file.value_or("")).value_or("");
+        const std::string text = base::verify_and_strip_checksum(file.value_or("")).value_or("");
         if (!text.starts_with("1 ")) continue;
         const auto inode = co_await disk->inode(std::string(path));
         if (!inode || text.starts_with(inventory_head(*inode))) break;

@@ -30,7 +30,7 @@ Task<Result<void>> LevelPromise::write(std::uint32_t level) {
     if (held) co_return fail(Code::kPrecondition, "its operator holds the level");
     Identity next = *identity_;
     next.format = level;
-    CO_TRY(co_await note_format(disk_, next));
+    CO_TRY(co_await write_format_file(disk_, next));
     identity_->format = next.format;
     co_return Result<void>{};
 }

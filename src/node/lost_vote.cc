@@ -11,7 +11,7 @@
 #include "meta/replica/store_dirs.h"
 #include "node/recover.h"
 #include "node/sealing.h"
-#include "node/waiting.h"
+#include "node/startup_wait.h"
 #include "raft/vote.h"
 
 namespace hamster::node {
@@ -51,7 +51,7 @@ Task<Result<bool>> wait_for_other_leader(runtime::World* control, const Options*
     for (const proto::Node& node : known.nodes()) {
         if (const auto id = base::NodeId::from_bytes(node.node_id())) nodes[*id] = node;
     }
-    Waiting waiting(control, options);
+    StartupWait waiting(control, options);
     auto paused = co_await waiting.pause("", kLeaderRemembered);
     const runtime::Time deadline = control->clock.now() + kOthersStartWithin;
     while (paused && control->clock.now() < deadline) {
@@ -70,7 +70,7 @@ Task<Result<void>> rejoin_if_vote_is_lost(runtime::World* control, const Options
     runtime::Disk* const disk = &control->disk;
     const std::string lost = co_await find_lost_file(disk);
     if (lost.empty()) co_return Result<void>{};
-    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(disk));
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_known_members(disk));
     const bool is_needed = co_await is_needed_for_majority(disk, identity->node);
     if (known.nodes_size() <= 1 || is_needed) co_return Result<void>{};
     LOG_ERROR(

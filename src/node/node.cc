@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "admin/alarms/alarm_watch.h"
+#include "admin/alarms/alarm_monitor.h"
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "admin/http_server.h"
-#include "admin/metrics/recorder.h"
+#include "admin/metrics/metrics_recorder.h"
 #include "admin/metrics/status_gauges.h"
 #include "admin/ops/disks/own_disks.h"
 #include "admin/ops/durability.h"
@@ -19,28 +19,27 @@
 #include "base/log.h"
 #include "cluster/layout/redundancy_watch.h"
 #include "cluster/membership/copy_guard.h"
-#include "cluster/membership/witness.h"
-#include "cluster/membership/witness_file.h"
+#include "cluster/membership/rollback_detector.h"
+#include "cluster/membership/rollback_file.h"
 #include "disks/disk_set.h"
 #include "feed/export/exporter.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 #include "meta/counts/blob_census.h"
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
 #include "node/addresses.h"
-#include "node/aside.h"
-#include "node/console_site.h"
-#include "node/declarations.h"
+#include "node/cluster_formation.h"
+#include "node/console_server.h"
+#include "node/declaration_applier.h"
 #include "node/disks/accepted_loss.h"
 #include "node/disks/control_sockets.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/shard_space.h"
 #include "node/disks/stale.h"
 #include "node/failed_disk.h"
-#include "node/first_buckets.h"
-#include "node/form.h"
 #include "node/front.h"
 #include "node/history/histories.h"
+#include "node/initial_buckets.h"
 #include "node/inventory.h"
 #include "node/level_promise.h"
 #include "node/lost_vote.h"
@@ -48,10 +47,11 @@
 #include "node/saved_flags.h"
 #include "node/sealing.h"
 #include "node/self.h"
+#include "node/set_aside.h"
 #include "node/spares.h"
+#include "node/startup_wait.h"
 #include "node/stop_check.h"
 #include "node/upkeep.h"
-#include "node/waiting.h"
 #include "objects/data_path.h"
 #include "reconcile/losses/risk_survey.h"
 #include "reconcile/reconciler.h"
@@ -80,7 +80,7 @@ class NodeImpl final : public Node {
           options_(std::move(options)),
           root_(pairs_in(options_), options_.seeker_rounds),
           saved_flags_(&control->disk),
-          forming_(control, keys, &options_),
+          formation_(control, keys, &options_),
           promise_(&control->disk, &identity_, options_.meta.level),
           limits_(std::make_shared<s3::NodeLimits>(options_.limit, &metrics_, &control->clock)) {
         backend_.limits = limits_.get();
@@ -109,7 +109,7 @@ class NodeImpl final : public Node {
     [[nodiscard]] const Identity& identity() const override { return identity_; }
     reconcile::Reconciler& reconciler() override { return *reconciler_; }
     keys::KeyRing& key_ring() override { return *ring_; }
-    shards::Store& shards() override { return bays_.in_use().at(0)->disk->store(); }
+    shards::Store& shards() override { return supervisor_.in_use().at(0)->disk->store(); }
     cluster::Cluster& cluster() override { return *cluster_; }
     meta::Replica& metadata() override { return *group_; }
     admin::Identities& identities() override { return *identities_; }
@@ -131,14 +131,14 @@ class NodeImpl final : public Node {
     void open_feed();
     void open_transfers();
     void open_recorder();
-    cluster::Host as_host();
+    cluster::NodeHooks as_host();
     void open_control();
     Task<Result<void>> open_fronts();
     Task<Result<void>> listen_on_all_loops(std::string address, s3::ServerOptions server);
     Task<Result<void>> open_console();
     s3::ServerOptions server_options(bool is_of_console);
     std::unique_ptr<Front> make_front(runtime::World* world, const s3::ServerOptions& server,
-                                      const console::Site* site);
+                                      const console::SharedState* site);
 
     runtime::World* control_;
     std::vector<runtime::World*> io_;
@@ -152,7 +152,7 @@ class NodeImpl final : public Node {
     kv::Stalls index_stalls_;
     Identity identity_;
     SavedFlags saved_flags_;
-    Forming forming_;
+    ClusterFormation formation_;
     LevelPromise promise_;
     std::shared_ptr<s3::NodeLimits> limits_;
     s3::Trace trace_{[this](std::string_view id) {
@@ -161,34 +161,34 @@ class NodeImpl final : public Node {
     }};
     admin::Backend backend_;
     StopCheck stop_check_{&backend_};
-    Declarations declarations_{&backend_, &options_};
+    DeclarationApplier declarations_{&backend_, &options_};
     cluster::CopyGuard copy_guard_{control_};
     Histories histories_{&backend_, &options_};
     cluster::RedundancyWatch redundancy_;
-    Bays bays_{control_, &runner_, &options_, &metrics_};
+    DiskSupervisor supervisor_{control_, &runner_, &options_, &metrics_};
     std::unique_ptr<cluster::Secrets> secrets_;
     std::unique_ptr<cluster::Cluster> cluster_;
     std::unique_ptr<meta::Replica> group_;
-    std::unique_ptr<cluster::Witness> witness_;
+    std::unique_ptr<cluster::RollbackDetector> rollback_detector_;
     std::unique_ptr<admin::HealthChecks> checks_;
     std::unique_ptr<admin::MetadataBackup> backup_;
-    std::unique_ptr<FirstBuckets> first_buckets_;
+    std::unique_ptr<InitialBuckets> initial_buckets_;
     std::unique_ptr<admin::Identities> identities_;
     std::unique_ptr<keys::KeyRing> ring_;
     std::unique_ptr<admin::KeyAlarms> key_alarms_;
-    std::unique_ptr<admin::KeyWatch> key_watch_;
+    std::unique_ptr<admin::MasterKeyUnlocker> key_unlocker_;
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
-    std::unique_ptr<feed::Readers> feed_;
+    std::unique_ptr<feed::FeedConsumers> feed_;
     std::unique_ptr<transfer::Jobs> transfers_;
     std::unique_ptr<NodeDisks> disks_;
-    std::unique_ptr<admin::AlarmWatch> alarms_;
+    std::unique_ptr<admin::AlarmMonitor> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
     std::unique_ptr<s3::BucketTraffic> traffic_;
     std::unique_ptr<admin::StatusGauges> status_gauges_;
-    std::unique_ptr<admin::Recorder> recorder_;
-    std::unique_ptr<ConsoleSite> console_;
-    std::unique_ptr<admin::Control> control_api_;
+    std::unique_ptr<admin::MetricsRecorder> recorder_;
+    std::unique_ptr<ConsoleServer> console_;
+    std::unique_ptr<admin::ControlSocketHandler> control_api_;
     std::unique_ptr<admin::HttpServer> admin_server_;
     std::unique_ptr<ControlSockets> control_server_;
     std::unique_ptr<mcadmin::Shared> mc_admin_;
@@ -213,11 +213,12 @@ Task<Result<void>> NodeImpl::start() {
     recorder_->start(&upkeep_);
     open_control();
     disks_->start(&cluster_chores_);
-    CO_TRY(co_await forming_.wait(cluster_.get(), data_path_.get(), identity_));
+    CO_TRY(co_await formation_.wait(cluster_.get(), data_path_.get(), identity_));
     CO_TRY(co_await disks_->wait_for_first_layout(data_path_.get()));
     co_await refresh_spares(&control_->disk);
-    first_buckets_ = std::make_unique<FirstBuckets>(control_, group_.get(), &options_, identity_);
-    co_await first_buckets_->start(&cluster_chores_);
+    initial_buckets_ =
+        std::make_unique<InitialBuckets>(control_, group_.get(), &options_, identity_);
+    co_await initial_buckets_->start(&cluster_chores_);
     auto declared = co_await declarations_.start(&cluster_chores_);
     if (declared) declared = co_await declarations_.wait_for_encryption();
     CO_TRY(declared);
@@ -229,7 +230,7 @@ Task<Result<void>> NodeImpl::start() {
     transfers_->start();
     checks_->start(&cluster_chores_);
     identities_->uses().start(&cluster_chores_);
-    if (!bays_.has_started()) bays_.start(reconciler_.get());
+    if (!supervisor_.has_started()) supervisor_.start(reconciler_.get());
     alarms_->start(&cluster_chores_);
     start_upkeep(&backend_, &upkeep_, options_.on_damaged_index);
     backend_.state = State::kServing;
@@ -239,7 +240,7 @@ Task<Result<void>> NodeImpl::start() {
 Task<Result<void>> NodeImpl::open_admin() {
     status_gauges_ = std::make_unique<admin::StatusGauges>(&backend_);
     backend_.status_gauges = status_gauges_.get();
-    console_ = std::make_unique<ConsoleSite>(&backend_, &options_.console, &options_.s3);
+    console_ = std::make_unique<ConsoleServer>(&backend_, &options_.console, &options_.s3);
     if (options_.admin_address.empty()) co_return Result<void>{};
     auto listener = listen_for_admin(control_, options_.admin_address);
     CO_TRY(listener);
@@ -249,7 +250,7 @@ Task<Result<void>> NodeImpl::open_admin() {
 }
 
 void NodeImpl::open_control() {
-    control_api_ = std::make_unique<admin::Control>(&backend_);
+    control_api_ = std::make_unique<admin::ControlSocketHandler>(&backend_);
     control_server_ = std::make_unique<ControlSockets>(control_, &options_, control_api_.get());
     control_server_->open();
     control_server_->follow(&socket_chores_);
@@ -280,10 +281,11 @@ Task<Result<void>> NodeImpl::found_trust() {
 }
 
 Task<Result<void>> NodeImpl::examine_files(const proto::Acquaintances* known) {
-    const auto verdict = co_await meta::read_verdict(&control_->disk, std::string(kMetaDir));
+    const auto verdict =
+        co_await meta::read_recovery_decision(&control_->disk, std::string(kMetaDir));
     cluster::CopyGuard::Start start{.self = identity_.node,
                                     .is_isolated = options_.is_isolated,
-                                    .address = told_address(options_),
+                                    .address = configured_address(options_),
                                     .is_recovered = verdict && verdict->has_value(),
                                     .unsealer = unsealer_of(control_, options_)};
     for (const proto::Node& node : known->nodes()) {
@@ -298,18 +300,18 @@ Task<Result<void>> NodeImpl::open_metadata() {
         CO_TRY_ASSIGN(const runtime::DiskSpace space, control_->disk.space());
         fit_to_disk(&options_, space.total_bytes);
     }
-    co_await bays_.prepare(identity_.node);
-    options_.meta.make_room = [this] { return bays_.make_room(std::nullopt); };
+    co_await supervisor_.prepare(identity_.node);
+    options_.meta.make_room = [this] { return supervisor_.make_room(std::nullopt); };
     CO_TRY_ASSIGN(secrets_, co_await cluster::Secrets::load(&control_->disk, keys_,
                                                             unsealer_of(control_, options_)));
-    CO_TRY_ASSIGN(auto acquaintances, co_await cluster::load_acquaintances(&control_->disk));
+    CO_TRY_ASSIGN(auto acquaintances, co_await cluster::load_known_members(&control_->disk));
     CO_TRY(co_await examine_files(&acquaintances));
     options_.meta.cluster = identity_.cluster;
     options_.meta.self = identity_.node;
     options_.meta.checkpoints.dir = kCheckpointsDir;
     options_.meta.checkpoints.are_vital = [this] { return has_labels(options_); };
-    auto settled = co_await settle_staleness(control_, &options_, &identity_);
-    if (!settled) co_return std::unexpected(name_damaged_metadata(std::move(settled).error()));
+    auto settled = co_await resolve_staleness(control_, &options_, &identity_);
+    if (!settled) co_return std::unexpected(explain_damaged_metadata(std::move(settled).error()));
     CO_TRY(co_await rejoin_if_vote_is_lost(control_, &options_, &identity_));
     CO_TRY_ASSIGN(auto epoch, co_await prepare_epoch(&control_->disk, &identity_,
                                                      acquaintances.nodes_size() > 1));
@@ -325,7 +327,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     options_.meta.copy_mark = [this] { return copy_guard_.mark(); };
     auto group = co_await meta::open_group(control_, std::string(kMetaDir), options_.meta, nullptr,
                                            &metrics_);
-    if (!group) co_return std::unexpected(name_damaged_metadata(std::move(group).error()));
+    if (!group) co_return std::unexpected(explain_damaged_metadata(std::move(group).error()));
     group_ = std::move(*group);
     if (group_->driver().is_alone()) {  // else the others have the rows
         backend_.facts.store_damage =
@@ -333,7 +335,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     }
     if (identity_.format < group_->level()) {  // a file from an older backup
         identity_.format = group_->level();
-        CO_TRY(co_await note_format(&control_->disk, identity_));
+        CO_TRY(co_await write_format_file(&control_->disk, identity_));
     }
     CO_TRY(co_await begin_epoch());
     co_await attach_metadata();
@@ -344,10 +346,11 @@ Task<Result<void>> NodeImpl::open_metadata() {
             "it, or it is damaged");
     }
     checks_ = std::make_unique<admin::HealthChecks>(
-        control_, group_.get(), [this] { return cluster_->mistaken(); },
+        control_, group_.get(), [this] { return cluster_->wrong_cluster_notice(); },
         [this] {
-            const std::string keys = key_alarms_->look();
-            return keys.empty() ? declarations_.lack() : "it cannot encrypt new objects: " + keys;
+            const std::string keys = key_alarms_->check();
+            return keys.empty() ? declarations_.why_not_ready()
+                                : "it cannot encrypt new objects: " + keys;
         });
     backup_ = std::make_unique<admin::MetadataBackup>(control_, group_.get(),
                                                       std::string(kCheckpointsDir));
@@ -357,19 +360,20 @@ Task<Result<void>> NodeImpl::open_metadata() {
 // If a recovery has left a verdict, the Raft group has applied it by now.
 Task<Result<void>> NodeImpl::begin_epoch() {
     CO_TRY_ASSIGN(auto verdict,
-                  co_await meta::read_verdict(&control_->disk, std::string(kMetaDir)));
+                  co_await meta::read_recovery_decision(&control_->disk, std::string(kMetaDir)));
     if (!verdict) co_return Result<void>{};
-    CO_TRY(co_await cluster_->homecoming().begin_epoch({verdict->id(), verdict->at_ms()}));
-    auto forgotten = co_await meta::forget_verdict(&control_->disk, std::string(kMetaDir));
+    CO_TRY(co_await cluster_->rejoin().begin_epoch({verdict->id(), verdict->at_ms()}));
+    auto forgotten =
+        co_await meta::remove_recovery_decision(&control_->disk, std::string(kMetaDir));
     co_return forgotten;
 }
 
 Task<void> NodeImpl::attach_metadata() {
-    auto seen = co_await cluster::load_witnessed(&control_->disk, cluster_->homecoming().epoch());
-    witness_ = std::make_unique<cluster::Witness>(control_, &runner_, cluster_.get(), group_.get(),
-                                                  identity_.node, std::move(seen));
+    auto seen = co_await cluster::load_rollback_file(&control_->disk, cluster_->rejoin().epoch());
+    rollback_detector_ = std::make_unique<cluster::RollbackDetector>(
+        control_, &runner_, cluster_.get(), group_.get(), identity_.node, std::move(seen));
     cluster_->attach(group_.get());
-    witness_->start();
+    rollback_detector_->start();
 }
 
 Task<Result<void>> NodeImpl::open_stores() {
@@ -378,16 +382,16 @@ Task<Result<void>> NodeImpl::open_stores() {
                                             options_.key_wrappers, control_);
     key_alarms_ =
         std::make_unique<admin::KeyAlarms>(control_, group_.get(), ring_.get(), &metrics_);
-    key_watch_ = std::make_unique<admin::KeyWatch>(control_, group_.get(), ring_.get(),
-                                                   key_alarms_.get(), &metrics_);
-    key_watch_->start(&key_chores_);
+    key_unlocker_ = std::make_unique<admin::MasterKeyUnlocker>(control_, group_.get(), ring_.get(),
+                                                               key_alarms_.get(), &metrics_);
+    key_unlocker_->start(&key_chores_);
     options_.objects.keys = ring_.get();
     group_->watch_identities([this] { identities_->note_change(); });
     CO_TRY_ASSIGN(backend_.facts.restored_to_ms,
                   co_await meta::rescued_to(&control_->disk, std::string(kMetaDir)));
     options_.reconcile.keeps_unknown_shards =
-        backend_.facts.restored_to_ms || cluster_->homecoming().epoch().keeps_shards();
-    options_.reconcile.outlet = copy_guard_.outlet();
+        backend_.facts.restored_to_ms || cluster_->rejoin().epoch().keeps_shards();
+    options_.reconcile.egress_gate = copy_guard_.egress_gate();
     options_.reconcile.has_second_history = [this] { return histories_.may_need_orphans(); };
     options_.reconcile.cluster_status = [this] {
         return space_for_shards(&backend_, &control_->disk, options_.disks.set);
@@ -402,22 +406,22 @@ Task<Result<void>> NodeImpl::open_stores() {
     options_.objects.remote = cluster_->remote();
     data_path_ = std::make_unique<objects::DataPath>(control_, group_.get(), nullptr,
                                                      options_.objects, &metrics_);
-    CO_TRY(co_await bays_.open(group_.get(), data_path_.get()));
+    CO_TRY(co_await supervisor_.open(group_.get(), data_path_.get()));
     std::vector<runtime::Executor> loops;
     loops.reserve(io_.size());
     for (const runtime::World* world : io_) loops.push_back(world->executor);
     reconciler_ = std::make_unique<reconcile::Reconciler>(
         data_path_.get(), &runner_, options_.reconcile, &metrics_, std::move(loops));
-    witness_->watch({[this] { reconciler_->doubt_all(); },
-                     [this] {
-                         const reconcile::ReconcileReport left = reconciler_->report();
-                         return !reconciler_->doubts_all() &&
-                                left.missing.blobs <= left.beyond_repair;
-                     }});
+    rollback_detector_->watch({[this] { reconciler_->mark_all_unverified(); },
+                               [this] {
+                                   const reconcile::ReconcileReport left = reconciler_->report();
+                                   return !reconciler_->is_all_unverified() &&
+                                          left.missing.blobs <= left.beyond_repair;
+                               }});
     reconciler_->start();
     data_path_->start(reconciler_.get());
     // Disks may fail while the start waits. A single one is not written to by a start that fails.
-    if (has_labels(options_)) bays_.start(reconciler_.get());
+    if (has_labels(options_)) supervisor_.start(reconciler_.get());
     cluster_->attach(&data_path_->server());
     co_return Result<void>{};
 }
@@ -436,12 +440,12 @@ Task<Result<void>> NodeImpl::open_cluster() {
     auto free = control_->network.check_free(listen);
     if (!free) co_return fail(std::move(free).error(), kWhere);
     CO_TRY(co_await saved_flags_.save(self, before, options_.host));
-    CO_TRY(co_await forming_.load());
+    CO_TRY(co_await formation_.load());
     co_await redundancy_.start(control_, group_.get(), &cluster_chores_);
-    auto opened = cluster_->open(std::move(self), listen, as_host(), forming_.desk());
+    auto opened = cluster_->open(std::move(self), listen, as_host(), formation_.desk());
     if (!opened) co_return fail(std::move(opened).error(), kWhere);
-    admin::export_durability(&cluster_->keeper().durability(), &metrics_);
-    cluster_->keeper().on_removed(options_.on_removed);
+    admin::register_durability_gauges(&cluster_->controller().durability(), &metrics_);
+    cluster_->controller().on_removed(options_.on_removed);
     // A lone node encrypts from its first request on.
     if (ring_->wrapper() != nullptr && cluster_->roster().nodes().size() <= 1) {
         key_alarms_->compare({{backend_.facts.name, true, ring_->wrapper()->name()}});
@@ -467,10 +471,10 @@ void NodeImpl::complete_backend(std::string name) {
     facts.keeps_unknown_shards = options_.reconcile.keeps_unknown_shards;
     backend_.metadata = group_.get();
     backend_.cluster = cluster_.get();
-    backend_.witness = witness_.get();
+    backend_.witness = rollback_detector_.get();
     backend_.less_redundancy = &redundancy_.loss();
-    disks_ = std::make_unique<NodeDisks>(control_, &options_, &bays_, identity_.node, group_.get(),
-                                         cluster_.get());
+    disks_ = std::make_unique<NodeDisks>(control_, &options_, &supervisor_, identity_.node,
+                                         group_.get(), cluster_.get());
     backend_.disks = disks_.get();
     backend_.data_path = data_path_.get();
     backend_.reconciler = reconciler_.get();
@@ -479,28 +483,28 @@ void NodeImpl::complete_backend(std::string name) {
     backend_.root = root_.pairs();
     backend_.checks = checks_.get();
     backend_.key_alarms = key_alarms_.get();
-    backend_.key_watch = key_watch_.get();
+    backend_.key_unlocker = key_unlocker_.get();
     backend_.backup = backup_.get();
     backend_.histories = &histories_;
-    alarms_ = std::make_unique<admin::AlarmWatch>(&backend_);
+    alarms_ = std::make_unique<admin::AlarmMonitor>(&backend_);
     backend_.alarms = alarms_.get();
 }
 
 void NodeImpl::open_feed() {
-    feed_ =
-        std::make_unique<feed::Readers>(&runner_, feed::Context{.control = control_,
-                                                                .metadata = group_.get(),
-                                                                .objects = data_path_.get(),
-                                                                .key_ring = ring_.get(),
-                                                                .secrets = secrets_->ring(),
-                                                                .keys = keys_,
-                                                                .s3 = &options_.s3,
-                                                                .metrics = &metrics_,
-                                                                .cluster = identity_.cluster,
-                                                                .node = identity_.node,
-                                                                .node_name = backend_.facts.name,
-                                                                .options = options_.feed,
-                                                                .outlet = copy_guard_.outlet()});
+    feed_ = std::make_unique<feed::FeedConsumers>(
+        &runner_, feed::Context{.control = control_,
+                                .metadata = group_.get(),
+                                .objects = data_path_.get(),
+                                .key_ring = ring_.get(),
+                                .secrets = secrets_->ring(),
+                                .keys = keys_,
+                                .s3 = &options_.s3,
+                                .metrics = &metrics_,
+                                .cluster = identity_.cluster,
+                                .node = identity_.node,
+                                .node_name = backend_.facts.name,
+                                .options = options_.feed,
+                                .egress_gate = copy_guard_.egress_gate()});
     backend_.feed = feed_.get();
 }
 
@@ -527,7 +531,7 @@ void NodeImpl::open_transfers() {
                           .options = options_.transfer,
                           .is_overloaded = options_.objects.is_overloaded,
                           .survey_risks = survey_risks,
-                          .outlet = copy_guard_.outlet(),
+                          .egress_gate = copy_guard_.egress_gate(),
                           .is_root_key = is_root_key});
     backend_.transfers = transfers_.get();
 }
@@ -540,25 +544,25 @@ void NodeImpl::open_recorder() {
     sources.count_descriptors = options_.count_descriptors;
     sources.descriptor_limit = options_.descriptor_limit;
     sources.reserve_bytes = options_.shards.reserve_bytes;
-    recorder_ = std::make_unique<admin::Recorder>(&backend_, std::move(sources));
+    recorder_ = std::make_unique<admin::MetricsRecorder>(&backend_, std::move(sources));
     backend_.recorder = recorder_.get();
-    admin::show_jobs(&metrics_, &runner_);
+    admin::register_job_gauges(&metrics_, &runner_);
     cluster_->links().answer(cluster::kJobs, [this](base::NodeId, const std::string&) {
-        return admin::answer_jobs(admin::JobsCall(&backend_));
+        return admin::serve_jobs(admin::JobsCall(&backend_));
     });
     cluster_->links().answer(cluster::kTrace, [this](base::NodeId, const std::string& question) {
-        return admin::answer_trace(admin::TraceCall(&backend_), question);
+        return admin::serve_trace(admin::TraceCall(&backend_), question);
     });
     cluster_->links().answer(cluster::kDisks, [this](base::NodeId, const std::string& order) {
-        return admin::answer_disks(&backend_, order);
+        return admin::serve_disks(&backend_, order);
     });
     cluster_->links().answer(cluster::kReport, [this](base::NodeId, const std::string&) {
-        return admin::answer_report(&backend_);
+        return admin::serve_report(&backend_);
     });
 }
 
-cluster::Host NodeImpl::as_host() {
-    cluster::Host host;
+cluster::NodeHooks NodeImpl::as_host() {
+    cluster::NodeHooks host;
     host.health = [this] { return admin::own_health(backend_); };
     host.gaps = [this] { return reconciler_->gaps(); };
     host.promise = [this](proto::PromiseRequest asked) {
@@ -583,7 +587,9 @@ cluster::Host NodeImpl::as_host() {
     host.compare_keys = [this](std::vector<cluster::NodeKeys> nodes) {
         return key_alarms_->compare(std::move(nodes));
     };
-    host.on_key_difference = [this](std::string text) { key_alarms_->hear(std::move(text)); };
+    host.on_key_difference = [this](std::string text) {
+        key_alarms_->receive_difference(std::move(text));
+    };
     return host;
 }
 
@@ -621,7 +627,7 @@ Task<Result<void>> NodeImpl::open_fronts() {
 Task<Result<void>> NodeImpl::listen_on_all_loops(std::string address, s3::ServerOptions server) {
     if (address.empty()) co_return Result<void>{};
     CO_TRY(control_->network.check_free(address));
-    server.spread = std::make_shared<s3::Spread>();
+    server.spread = std::make_shared<s3::ConnectionBalancer>();
     for (runtime::World* world : io_) {
         fronts_.push_back(make_front(world, server, nullptr));
         CO_TRY(co_await fronts_.back()->open(address, tls_.get()));
@@ -632,8 +638,8 @@ Task<Result<void>> NodeImpl::listen_on_all_loops(std::string address, s3::Server
 // The console has its own connection limit, so that S3 clients cannot lock an operator out.
 Task<Result<void>> NodeImpl::open_console() {
     if (!options_.console.is_on) co_return Result<void>{};
-    ConsoleSite::MakeFront make = [this, server = server_options(true)](runtime::World* world,
-                                                                        const console::Site* site) {
+    ConsoleServer::MakeFront make = [this, server = server_options(true)](
+                                        runtime::World* world, const console::SharedState* site) {
         return make_front(world, server, site);
     };
     auto opened = co_await console_->open(io_, std::move(make), tls_.get(), options_.fetch);
@@ -645,7 +651,7 @@ s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
     s3::ServerOptions server;
     server.limits = limits_;
     server.shed_status = options_.shed_status;
-    server.places = std::make_shared<s3::Places>(
+    server.places = std::make_shared<s3::ConnectionLimiter>(
         is_of_console ? options_.console_connections : options_.max_connections, &metrics_,
         is_of_console);
     server.traffic = traffic_.get();
@@ -654,15 +660,15 @@ s3::ServerOptions NodeImpl::server_options(bool is_of_console) {
 }
 
 std::unique_ptr<Front> NodeImpl::make_front(runtime::World* world, const s3::ServerOptions& server,
-                                            const console::Site* site) {
+                                            const console::SharedState* site) {
     auto front = std::make_unique<Front>(
         world, data_path_.get(), &options_.s3, &metrics_, ring_.get(), checks_.get(), root_.pairs(),
         group_.get(), identities_.get(), options_.fetch, server, site, mc_admin_.get());
     front->audit_to(feed_->audit_sink());
     if (site == nullptr && !server.serves_websites)
-        front->answer_sites(transfers_->context_for_admin());
+        front->serve_first_site(transfers_->context_for_admin());
     front->trace_to(&trace_);
-    front->mend_with(reconciler_->lost_bytes());
+    front->repair_with(reconciler_->lost_bytes());
     return front;
 }
 
@@ -673,9 +679,9 @@ Task<void> NodeImpl::stop() {
     if (checks_) checks_->end();
     if (transfers_) transfers_->end();
     // No request can end well without the store.
-    if (bays_.has_lost_store())
+    if (supervisor_.has_lost_store())
         options_.drain = std::min<runtime::Micros>(options_.drain, std::chrono::seconds(1));
-    bays_.end();
+    supervisor_.end();
     std::vector<Task<bool>> drains;
     drains.reserve(fronts_.size() + 2);
     if (has_served) drains.push_back(data_path_->drain(options_.drain));
@@ -694,15 +700,15 @@ Task<void> NodeImpl::stop() {
     if (checks_) co_await checks_->stop();
     if (cluster_) co_await cluster_->stop();
     co_await upkeep_.stop();
-    if (witness_) co_await witness_->stop();
+    if (rollback_detector_) co_await rollback_detector_->stop();
     if (reconciler_) co_await data_path_->stop();  // they start and stop together
     if (has_served) co_await refresh_spares(&control_->disk);
     if (has_served && !has_labels(options_)) co_await copy_guard_.note_stop();
     co_await key_chores_.stop();
-    co_await bays_.stop_stores();
+    co_await supervisor_.stop_stores();
     if (group_) co_await group_->stop();
     if (backup_) co_await backup_->stop();
-    co_await bays_.stop();
+    co_await supervisor_.stop();
     // Last, so that /readyz says "draining" until the end.
     if (admin_server_) co_await admin_server_->stop();
 }

@@ -64,8 +64,8 @@ struct Options {
     std::map<std::string, std::string> system;
     std::map<std::string, std::string> settings;
     std::string replaces;                       // on join: name or id of the member to replace
-    bool accepts_less = true;                   // on join: even if fault tolerance drops
-    cluster::PeerList peers;                    // with whom it forms a cluster: form.h
+    bool accepts_less_redundancy = true;        // on join: even if fault tolerance drops
+    cluster::PeerList peers;                    // with whom it forms a cluster: cluster_formation.h
     std::vector<std::string> buckets;           // created if they are missing
     bool founds_like_minio = false;             // for a new store: Identity::is_like_minio
     Result<void> may_found;                     // an error forbids creating a new store
@@ -103,7 +103,7 @@ struct Options {
     std::uint64_t disk_probe_ms = 1000;  // between two probes of the disk
     bool fit_to_disk = true;  // derive segment, log and reserve sizes from the size of the disk
     std::uint64_t largest_zeroed_bytes = 64ULL << 20;  // of files that are written in advance
-    std::uint64_t reserve_file_bytes = 0;              // reserve.h
+    std::uint64_t reserve_file_bytes = 0;              // space_reserve.h
     std::int64_t max_connections = 10'000;             // of S3 clients
     std::int64_t console_connections = 256;
     std::size_t body_links = 4096;       // connections of the I/O loops with other nodes, each way

@@ -212,7 +212,7 @@ Task<iam::Outcome<>> set_disabled(NodeProcess* process, std::string name, bool d
 Task<void> follow_a_user(NodeProcess* process) {
     Node* node = process->node.get();
     admin::Identities& identities = node->identities();
-    const admin::RootPairs root({small().root, {"second", "as-good-as-the-first"}});
+    const admin::RootKeyPairs root({small().root, {"second", "as-good-as-the-first"}});
     admin::Credentials credentials(&root, &node->metadata(), &identities);
     auto found = co_await credentials.find("hamster");
     EXPECT_TRUE(found && *found && (*found)->identity.is_root());
@@ -349,7 +349,7 @@ Task<void> join(NodeProcess* process, std::string token) {
 }
 
 Task<void> take_out(NodeProcess* at, base::NodeId node, std::string* refusal) {
-    auto removed = co_await at->node->cluster().keeper().remove(node);
+    auto removed = co_await at->node->cluster().controller().remove(node);
     if (!removed) *refusal = removed.error().context;
 }
 
@@ -410,7 +410,7 @@ TEST_F(GrowthTest, ANewcomerThatGetsPlacesWhileItIsRemovedIsToBeDrained) {
 }
 
 Task<void> hand_to(NodeProcess* at, base::NodeId node, std::string* refusal) {
-    auto done = co_await at->node->cluster().keeper().transfer(node);
+    auto done = co_await at->node->cluster().controller().transfer(node);
     *refusal = done ? "" : done.error().context;
 }
 
@@ -442,7 +442,7 @@ class DyingDiskTest : public GrowthTest {
     // The reasons of all members, as the leader has them.
     std::string reasons() {
         if (leader() == nullptr) return {};
-        const proto::ClusterStatus status = leader()->node->cluster().keeper().members_here();
+        const proto::ClusterStatus status = leader()->node->cluster().controller().members_here();
         std::string all;
         for (const auto& member : status.members()) all += member.health().disk_degraded();
         return all;

@@ -8,10 +8,10 @@
 #include "cluster/membership/epoch.h"
 #include "cluster/membership/survey.h"
 #include "cluster/trust/trust.h"
-#include "node/aside.h"
 #include "node/disks/open_disk.h"
 #include "node/inventory.h"
 #include "node/sealing.h"
+#include "node/set_aside.h"
 #include "reconcile/expected_shards.h"
 
 namespace hamster::node {
@@ -139,8 +139,8 @@ Task<Result<Draft>> draft_backup(runtime::World* control, meta::GroupOptions gro
     co_return draft;
 }
 
-Awaited awaited_of(const cluster::Surveyed& other, const Draft& draft) {
-    Awaited awaited{other.node, draft.members.is_voter(other.id)};
+AwaitedMember awaited_of(const cluster::Surveyed& other, const Draft& draft) {
+    AwaitedMember awaited{other.node, draft.members.is_voter(other.id)};
     if (!other.health) return awaited;
     const proto::Health& health = *other.health;
     // Releases before 0.7.0 say only what they have applied.
@@ -148,9 +148,9 @@ Awaited awaited_of(const cluster::Surveyed& other, const Draft& draft) {
     const base::Term term{health.log_term() == 0 ? draft.at.term.value : health.log_term()};
     const bool has_none = health.is_returning() || health.wants_state() || awaited.log_index == 0;
     const bool is_newer = meta::is_newer({{awaited.log_index}, term, 0}, draft.at);
-    awaited.has = has_none   ? Awaited::Has::kNoMetadata
-                  : is_newer ? Awaited::Has::kNewer
-                             : Awaited::Has::kOlder;
+    awaited.has = has_none   ? AwaitedMember::Has::kNoMetadata
+                  : is_newer ? AwaitedMember::Has::kNewer
+                             : AwaitedMember::Has::kOlder;
     return awaited;
 }
 
@@ -180,9 +180,9 @@ Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& ot
                             other.has_gone_on ? "has been recovered already"
                                               : "had a leader a second ago"));
         }
-        const Awaited& awaited = plan.others.emplace_back(awaited_of(other, draft));
+        const AwaitedMember& awaited = plan.others.emplace_back(awaited_of(other, draft));
         if (other.health) plan.newest_ms = std::max(plan.newest_ms, other.health->stamp_ms());
-        const bool has_log = awaited.has >= Awaited::Has::kOlder;
+        const bool has_log = awaited.has >= AwaitedMember::Has::kOlder;
         if (!awaited.is_voter || !has_log || is_out_of_step(other)) continue;
         ++votes;
         voter = &node;
@@ -198,7 +198,7 @@ Result<RecoveryPlan> judge(Draft draft, const std::vector<cluster::Surveyed>& ot
 
 Task<Result<RecoveryPlan>> ask_others(runtime::World* control, Draft draft, proto::Epoch epoch,
                                       base::NodeId self, cluster::Unsealer unsealer) {
-    auto known = co_await cluster::load_acquaintances(&control->disk);
+    auto known = co_await cluster::load_known_members(&control->disk);
     // They are newer than a backup: nodes may have joined since, or moved.
     for (const proto::Node& node : known.value_or(proto::Acquaintances()).nodes()) {
         const auto id = base::NodeId::from_bytes(node.node_id());
@@ -252,7 +252,7 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
     CO_TRY_ASSIGN(auto claimed, co_await claim(control, std::move(options)));
     const meta::GroupOptions group = claimed.options.meta;
     CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
-    auto verdict = co_await meta::read_verdict(&control->disk, std::string(kMetaDir));
+    auto verdict = co_await meta::read_recovery_decision(&control->disk, std::string(kMetaDir));
     const bool is_decided = verdict && *verdict && epoch.state() != proto::Epoch::TO_SET_ASIDE;
     Result<Draft> draft = fail(Code::kPrecondition, std::string(kHasNoMetadata));
     if (epoch.state() == proto::Epoch::TAKING_PART || is_decided) {
@@ -289,10 +289,11 @@ Task<Result<void>> perform_recovery(runtime::World* control, Options options, Re
     // A release that knows no verdict would go on with the older metadata, and say nothing.
     if (!plan.loses_nothing() && node.identity.format < meta::kRecordsRecoveriesFrom) {
         node.identity.format = meta::kRecordsRecoveriesFrom;
-        CO_TRY(co_await note_format(disk, node.identity));
+        CO_TRY(co_await write_format_file(disk, node.identity));
     }
     if (!plan.rescue) {
-        auto decided = co_await meta::write_verdict(control, dir, plan.state, plan.newest_ms);
+        auto decided =
+            co_await meta::write_recovery_decision(control, dir, plan.state, plan.newest_ms);
         co_return decided;
     }
     if (plan.sets_aside) {
@@ -304,7 +305,7 @@ Task<Result<void>> perform_recovery(runtime::World* control, Options options, Re
     if (node.identity.is_newcomer && members.is_lone_voter(node.identity.node) &&
         members.learners.empty()) {
         node.identity.is_newcomer = node.options.meta.is_newcomer = false;
-        CO_TRY(co_await note_format(disk, node.identity));
+        CO_TRY(co_await write_format_file(disk, node.identity));
     }
     CO_TRY(co_await disk->make_dir(dir));
     base::Metrics metrics;
@@ -316,7 +317,7 @@ Task<Result<void>> perform_recovery(runtime::World* control, Options options, Re
 
 Task<Result<void>> check_rejoin(runtime::World* control) {
     CO_TRY(co_await claim_data_dir(&control->disk));
-    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(&control->disk));
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_known_members(&control->disk));
     if (known.nodes_size() > 1) co_return Result<void>{};
     co_return fail(Code::kPrecondition,
                    "this node knows no other member that could give it the metadata: nothing has "

@@ -21,7 +21,7 @@
 namespace hamster::node {
 
 // Another member, which the recovered cluster will expect back, and the metadata that it reports.
-struct Awaited {
+struct AwaitedMember {
     enum class Has : std::uint8_t {
         kNoAnswer,
         kNoMetadata,
@@ -41,7 +41,7 @@ struct RecoveryPlan {
     meta::PastState state;
     std::uint64_t newest_ms = 0;  // the latest cluster time that anybody has seen
     bool is_in_doubt = false;     // this node's metadata was not what the others had
-    std::vector<Awaited> others;
+    std::vector<AwaitedMember> others;
     bool is_done = false;  // a backup has been restored, and the node only has to be started
 
     [[nodiscard]] bool loses_nothing() const { return rescue && rescue->is_complete; }

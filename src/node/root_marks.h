@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/root_pairs.h"
+#include "admin/root_key_pairs.h"
 #include "base/ids.h"
 #include "cluster/trust/secrets.h"
 #include "crypto/key.h"
@@ -20,7 +20,7 @@ class RootMarks {
     RootMarks(admin::RootCredentials pairs, std::uint32_t seeker_rounds);
     void set(admin::RootCredentials pairs);
 
-    [[nodiscard]] const admin::RootPairs* pairs() const { return &pairs_; }
+    [[nodiscard]] const admin::RootKeyPairs* pairs() const { return &pairs_; }
     // Returns the marks to compare with other members: one for each cluster secret that this node
     // has.
     [[nodiscard]] std::vector<std::string> for_members(cluster::Secrets* secrets) const;
@@ -32,7 +32,7 @@ class RootMarks {
   private:
     void derive_seeker_key();
 
-    admin::RootPairs pairs_;
+    admin::RootKeyPairs pairs_;
     const std::uint32_t seeker_rounds_;
     crypto::Key256 seeker_key_;  // of the first pair
 };

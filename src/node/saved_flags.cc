@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "base/file_checksum.h"
 #include "base/log.h"
-#include "base/summed.h"
 
 namespace hamster::node {
 
@@ -28,7 +28,7 @@ Task<proto::ToldSelf> load_saved_flags(runtime::Disk* disk) {
     auto text = co_await runtime::read_file(disk, file, kMaxToldBytes);
     if (!text && text.error().code == Code::kNotFound) co_return proto::ToldSelf{};
     proto::ToldSelf told;
-    const auto content = base::without_sum(text.value_or(""));
+    const auto content = base::verify_and_strip_checksum(text.value_or(""));
     const bool is_whole = content && told.ParseFromString(*content);
     if (is_whole) co_return told;
     LOG_WARN("node",
@@ -40,7 +40,7 @@ Task<proto::ToldSelf> load_saved_flags(runtime::Disk* disk) {
 
 Task<Result<void>> store_saved_flags(runtime::Disk* disk, proto::ToldSelf told) {
     auto written = co_await runtime::write_file(disk, std::string(kSavedFlagsFile),
-                                                base::with_sum(told.SerializeAsString()));
+                                                base::with_checksum(told.SerializeAsString()));
     co_return written;
 }
 
@@ -49,19 +49,20 @@ Task<Result<void>> save_first_host(runtime::Disk* disk, proto::Node self, std::s
         const proto::ToldSelf earlier = co_await load_saved_flags(disk);
         if (!earlier.has_node()) co_return Result<void>{};
     }
-    proto::ToldSelf told = tell_anew({}, self);
+    proto::ToldSelf told = with_new_flags({}, self);
     told.mutable_node()->set_host(std::move(host));
     auto stored = co_await store_saved_flags(disk, std::move(told));
     co_return stored;
 }
 
-proto::ToldSelf tell_anew(proto::ToldSelf before, const proto::Node& self) {
+proto::ToldSelf with_new_flags(proto::ToldSelf before, const proto::Node& self) {
     copy_told(self, before.mutable_node());
     before.clear_known_index();
     return before;
 }
 
-proto::Node recall(const proto::Node* row, base::LogIndex applied, const proto::ToldSelf& told) {
+proto::Node merge_saved_flags(const proto::Node* row, base::LogIndex applied,
+                              const proto::ToldSelf& told) {
     proto::Node self = row == nullptr ? proto::Node{} : *row;
     const bool was_known = told.known_index() != 0 && told.known_index() <= applied.value;
     const bool has_all = row != nullptr && was_known;
@@ -69,7 +70,7 @@ proto::Node recall(const proto::Node* row, base::LogIndex applied, const proto::
     return self;
 }
 
-bool say_the_same(const proto::Node& a, const proto::Node& b) {
+bool have_same_flags(const proto::Node& a, const proto::Node& b) {
     return a.name() == b.name() && a.address() == b.address() && a.zone() == b.zone() &&
            a.capacity_bytes() == b.capacity_bytes();
 }
@@ -81,7 +82,7 @@ Task<proto::Node> SavedFlags::load(base::NodeId node, const cluster::Roster* ros
     // Without rows, what is known of this node is from when it joined.
     const bool has_rows = metadata->here().nodes().has_value();
     const base::LogIndex known = has_rows ? metadata->driver().applied() : base::LogIndex{};
-    proto::Node self = recall(row, known, saved_);
+    proto::Node self = merge_saved_flags(row, known, saved_);
     // The cluster refuses a name that another member has: it would refuse the address with it.
     const proto::Node* namesake = roster->find_by_name(self.name());
     if (row != nullptr && namesake != nullptr && namesake != row) self.set_name(row->name());
@@ -89,9 +90,9 @@ Task<proto::Node> SavedFlags::load(base::NodeId node, const cluster::Roster* ros
 }
 
 Task<Result<void>> SavedFlags::save(proto::Node self, proto::Node before, std::string host) {
-    const bool is_new = !say_the_same(self, before) || host != saved_.node().host();
-    if (!is_new && say_the_same(self, saved_.node())) co_return Result<void>{};
-    proto::ToldSelf next = tell_anew(saved_, self);
+    const bool is_new = !have_same_flags(self, before) || host != saved_.node().host();
+    if (!is_new && have_same_flags(self, saved_.node())) co_return Result<void>{};
+    proto::ToldSelf next = with_new_flags(saved_, self);
     next.mutable_node()->set_host(std::move(host));
     auto stored = co_await store_saved_flags(disk_, next);
     if (stored) {

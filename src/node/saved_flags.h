@@ -35,13 +35,14 @@ runtime::Task<Result<void>> save_first_host(runtime::Disk* disk, proto::Node sel
 
 // Returns `before` with the name, address, zone and capacity of `self`, marked as not yet in the
 // metadata. Pure.
-proto::ToldSelf tell_anew(proto::ToldSelf before, const proto::Node& self);
+proto::ToldSelf with_new_flags(proto::ToldSelf before, const proto::Node& self);
 // Merges the node's `row` (as of log index `applied`; null if there is none) with the saved flags
 // `told`. The file wins until the metadata has caught up with it. After that the row wins, because
 // a release that does not know the file updates only the row. Pure.
-proto::Node recall(const proto::Node* row, base::LogIndex applied, const proto::ToldSelf& told);
+proto::Node merge_saved_flags(const proto::Node* row, base::LogIndex applied,
+                              const proto::ToldSelf& told);
 // Whether both have the same name, address, zone and capacity. Pure.
-bool say_the_same(const proto::Node& a, const proto::Node& b);
+bool have_same_flags(const proto::Node& a, const proto::Node& b);
 
 // The file of a running node. Control loop.
 class SavedFlags {

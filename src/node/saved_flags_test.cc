@@ -25,36 +25,36 @@ proto::Node at(std::string address) {
 }
 
 proto::ToldSelf told(std::string address, std::uint64_t known_index) {
-    proto::ToldSelf told = tell_anew({}, at(std::move(address)));
+    proto::ToldSelf told = with_new_flags({}, at(std::move(address)));
     told.set_known_index(known_index);
     return told;
 }
 
 TEST(Told, HoldsUntilTheMetadataHasIt) {
     const proto::Node row = at("old");
-    EXPECT_EQ(recall(&row, LogIndex{50}, told("new", 0)).address(), "new");
+    EXPECT_EQ(merge_saved_flags(&row, LogIndex{50}, told("new", 0)).address(), "new");
     // The store lost entry 60 in a crash.
-    EXPECT_EQ(recall(&row, LogIndex{50}, told("new", 60)).address(), "new");
-    EXPECT_EQ(recall(nullptr, LogIndex{70}, told("new", 60)).address(), "new");
-    EXPECT_EQ(recall(&row, LogIndex{50}, {}).address(), "old");
+    EXPECT_EQ(merge_saved_flags(&row, LogIndex{50}, told("new", 60)).address(), "new");
+    EXPECT_EQ(merge_saved_flags(nullptr, LogIndex{70}, told("new", 60)).address(), "new");
+    EXPECT_EQ(merge_saved_flags(&row, LogIndex{50}, {}).address(), "old");
 }
 
 TEST(Told, AnOlderReleaseMayHaveBeenToldSomethingElseSince) {
     const proto::Node row = at("newer");
-    EXPECT_EQ(recall(&row, LogIndex{60}, told("new", 60)).address(), "newer");
+    EXPECT_EQ(merge_saved_flags(&row, LogIndex{60}, told("new", 60)).address(), "newer");
 }
 
 TEST(Told, TakesNothingElseFromTheNode) {
     proto::Node self = at("new");
     self.set_version("1.0");
     self.set_zone("");
-    const proto::ToldSelf next = tell_anew(told("old", 60), self);
+    const proto::ToldSelf next = with_new_flags(told("old", 60), self);
     EXPECT_EQ(next.known_index(), 0U);
     EXPECT_TRUE(next.node().version().empty());
-    EXPECT_TRUE(say_the_same(next.node(), self));
+    EXPECT_TRUE(have_same_flags(next.node(), self));
     proto::Node row = at("old");
     row.set_version("0.9");
-    const proto::Node recalled = recall(&row, LogIndex{60}, next);
+    const proto::Node recalled = merge_saved_flags(&row, LogIndex{60}, next);
     EXPECT_EQ(recalled.version(), "0.9");
     EXPECT_EQ(recalled.zone(), "");
 }

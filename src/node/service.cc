@@ -7,14 +7,14 @@
 #include "base/log.h"
 #include "node/blocked_member.h"
 #include "node/bucket_folders.h"
+#include "node/cluster_formation.h"
 #include "node/disks/accepted_loss.h"
 #include "node/disks/control_sockets.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/open_set.h"
 #include "node/failed_disk.h"
-#include "node/form.h"
 #include "node/inventory.h"
-#include "node/waiting.h"
+#include "node/startup_wait.h"
 
 namespace hamster::node {
 
@@ -29,11 +29,11 @@ constexpr int kMostTriesWithFolders = 10;
 
 class ServiceImpl final : public Service {
   public:
-    ServiceImpl(Process process, Options options, Beginning beginning,
+    ServiceImpl(Process process, Options options, BootstrapOptions bootstrap,
                 std::function<void()> on_ready)
         : process_(std::move(process)),
           options_(std::move(options)),
-          beginning_(std::move(beginning)),
+          bootstrap_(std::move(bootstrap)),
           on_ready_(std::move(on_ready)) {
         options_.disks.drives = process_.drives;
         options_.disks.reopen = [this](const std::string& why) {
@@ -88,7 +88,7 @@ class ServiceImpl final : public Service {
         if (process_.keep_ports) process_.keep_ports(keeps);
     }
     [[nodiscard]] bool takes_folders() const {
-        return options_.founds_like_minio && beginning_.makes_node(options_) &&
+        return options_.founds_like_minio && bootstrap_.makes_node(options_) &&
                !blocked_.has_seen_member();
     }
     // Whether a start that waited has failed only because it was told to end.
@@ -99,7 +99,7 @@ class ServiceImpl final : public Service {
     const Process process_;
     Options options_;
     BlockedMember blocked_{&process_, &options_};
-    const Beginning beginning_;
+    const BootstrapOptions bootstrap_;
     const std::function<void()> on_ready_;
     std::unique_ptr<runtime::Stop> end_;  // of this run of the node
     bool is_stop_asked_ = false;
@@ -114,7 +114,7 @@ Task<Result<void>> ServiceImpl::run() {
     for (int tries = 1;; ++tries) {
         Result<void> done = co_await run_on_disks();
         if (done) co_return done;
-        const Error error = name_failed_disk(std::move(done).error());
+        const Error error = explain_disk_failure(std::move(done).error());
         options_.disks.set = nullptr;
         set_.reset();
         if (!is_stop_asked_) renew_end();
@@ -157,7 +157,7 @@ Task<Result<void>> ServiceImpl::run_on_disks() {
 
 Task<Result<void>> ServiceImpl::open_disks() {
     disks::SetOptions wanted = set_options(process_.control, options_.disks);
-    wanted.may_make = beginning_.makes_node(options_) && !blocked_.has_seen_member();
+    wanted.may_make = bootstrap_.makes_node(options_) && !blocked_.has_seen_member();
     wanted.check_mounted = process_.check_mounted;
     if (takes_folders()) {
         CO_TRY(co_await set_folders_aside(options_.disks));
@@ -181,17 +181,17 @@ Task<Result<void>> ServiceImpl::open_disks() {
 Task<bool> ServiceImpl::make_room(base::DiskId disk) {
     auto* const own = node_ ? dynamic_cast<NodeDisks*>(node_->backend().disks) : nullptr;
     if (own == nullptr) co_return false;
-    co_return co_await own->bays().make_room(disk);
+    co_return co_await own->supervisor().make_room(disk);
 }
 
 // A node that is meant for a cluster never makes a store of its own.
 Task<Result<void>> ServiceImpl::make_node() {
     Result<void> made;
-    if (!beginning_.token.empty()) {
+    if (!bootstrap_.token.empty()) {
         made = co_await join_first();
     } else if (!options_.peers.addresses.empty()) {
         made = co_await form_data_dir(set_->world(), process_.keys, options_);
-    } else if (beginning_.may_init) {
+    } else if (bootstrap_.may_init) {
         made = co_await init_first();
     }
     co_return made;
@@ -201,7 +201,7 @@ Task<Result<void>> ServiceImpl::join_first() {
     runtime::World* const control = set_->world();
     auto names = co_await control->disk.list("");
     if (names && std::ranges::find(*names, kFormatFile) != names->end()) {
-        CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(beginning_.token));
+        CO_TRY_ASSIGN(const crypto::JoinToken decoded, crypto::decode(bootstrap_.token));
         CO_TRY_ASSIGN(const Identity identity, co_await claim_data_dir(&control->disk));
         if (identity.cluster != decoded.terms.cluster) {
             co_return fail(Code::kInvalid,
@@ -212,13 +212,13 @@ Task<Result<void>> ServiceImpl::join_first() {
         co_return Result<void>{};
     }
     CO_TRY_ASSIGN(auto joined,
-                  co_await join_data_dir(control, process_.keys, options_, beginning_.token));
+                  co_await join_data_dir(control, process_.keys, options_, bootstrap_.token));
     LOG_INFO("cli", "joined cluster {} as node {}", joined.cluster.hex(), joined.node.hex());
     co_return Result<void>{};
 }
 
 Task<Result<void>> ServiceImpl::init_first() {
-    CO_TRY_ASSIGN(const bool is_unmade, co_await claim_if_unmade(&set_->world()->disk));
+    CO_TRY_ASSIGN(const bool is_unmade, co_await claim_if_uninitialized(&set_->world()->disk));
     if (!is_unmade) co_return Result<void>{};
     CO_TRY_ASSIGN(auto made, co_await init_data_dir(set_->world(), process_.keys, options_));
     const std::vector<std::string>& paths = options_.disks.paths;
@@ -232,10 +232,10 @@ Task<Result<void>> ServiceImpl::init_first() {
 }
 
 Task<Result<void>> ServiceImpl::serve_once() {
-    if (beginning_.may_serve) {
+    if (bootstrap_.may_serve) {
         CO_TRY_ASSIGN(auto identity,
                       co_await claim_data_dir(&set_->world()->disk, options_.meta.level));
-        if (!is_stop_asked_ && !beginning_.may_serve(identity)) ask_to_stop();
+        if (!is_stop_asked_ && !bootstrap_.may_serve(identity)) ask_to_stop();
         if (is_stop_asked_) co_return Result<void>{};
     }
     CO_TRY(co_await open_node());
@@ -276,7 +276,7 @@ Task<void> ServiceImpl::wait_for_disks() {
     if (opened) co_return;
     keep_ports(false);
     runtime::World* const control = process_.control;
-    Waiting waiting(control, &options_);
+    StartupWait waiting(control, &options_);
     admin::HttpServer server(control, &waiting);
     if (!options_.admin_address.empty()) {
         auto listener = listen_for_admin(control, options_.admin_address);
@@ -315,10 +315,10 @@ void ServiceImpl::rebuild_index() {
 
 }  // namespace
 
-std::unique_ptr<Service> Service::make(Process process, Options options, Beginning beginning,
+std::unique_ptr<Service> Service::make(Process process, Options options, BootstrapOptions bootstrap,
                                        std::function<void()> on_ready) {
     return std::make_unique<ServiceImpl>(std::move(process), std::move(options),
-                                         std::move(beginning), std::move(on_ready));
+                                         std::move(bootstrap), std::move(on_ready));
 }
 
 }  // namespace hamster::node

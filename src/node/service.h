@@ -16,7 +16,7 @@
 namespace hamster::node {
 
 // What to do with empty disks, besides Options::peers: join with `token`, or create a new cluster.
-struct Beginning {
+struct BootstrapOptions {
     std::string token;
     bool may_init = false;
     // Called before the node is opened. If it returns false, run() ends instead. May be null.
@@ -43,7 +43,8 @@ class Service {
   public:
     // Of `options` it sets `stop`, `on_superseded` and `on_damaged_index` itself. `on_ready`, which
     // may be null, is called each time that node() has begun to serve.
-    static std::unique_ptr<Service> make(Process process, Options options, Beginning beginning,
+    static std::unique_ptr<Service> make(Process process, Options options,
+                                         BootstrapOptions bootstrap,
                                          std::function<void()> on_ready = {});
     virtual ~Service() = default;
 

@@ -103,7 +103,7 @@ TEST(Sessions, StayEndedWhenTheirUserIsEnabledAgain) {
     }
 }
 
-TEST(KeyUses, AreWrittenSeldomAndClaimNothingOfOlderKeys) {
+TEST(KeyUseTracker, AreWrittenSeldomAndClaimNothingOfOlderKeys) {
     Scene scene(meta::kTracksKeysFrom - 1);
     scene.start();
     const Key key = key_of_new_user(&scene, "ada");
@@ -130,7 +130,7 @@ TEST(KeyUses, AreWrittenSeldomAndClaimNothingOfOlderKeys) {
     EXPECT_EQ(scene.node->identities().generation().load(), generation);
 }
 
-TEST(KeyUses, TheFirstIsDurableBeforeItsAnswer) {
+TEST(KeyUseTracker, TheFirstIsDurableBeforeItsAnswer) {
     Scene scene;
     scene.start();
     for (const char* const name : {"ada", "bob", "eve"}) {

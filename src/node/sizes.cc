@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "node/node.h"
-#include "shards/kept_free.h"
+#include "shards/reserved_space.h"
 
 namespace hamster::node {
 
@@ -15,7 +15,7 @@ void fit_to_disk(Options* options, std::uint64_t total_bytes) {
         base::round_up(std::clamp(total_bytes / 32, 16 * kMiB, 256 * kMiB), kMiB);
     options->shards.small_segment_bytes = std::min(
         base::round_up(std::max(total_bytes / 64, 8 * kMiB), kMiB), options->largest_zeroed_bytes);
-    options->shards.reserve_bytes = shards::kept_free_of(total_bytes);
+    options->shards.reserve_bytes = shards::reserved_space_of(total_bytes);
     // Below what a segment of 8 MiB or more holds when it has just been written.
     options->shards.compact_when_short_below = 0.85;
     options->meta.wal_file_bytes = std::min(

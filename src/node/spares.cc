@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/file_checksum.h"
 #include "base/log.h"
-#include "base/summed.h"
 #include "cluster/trust/secret_spare.h"
 #include "cluster/trust/trust.h"
 #include "node/data_dir.h"
@@ -35,7 +35,7 @@ struct SparedFile {
     }
     [[nodiscard]] bool is_whole(const std::string& content) const {
         if (holds == Holds::kIdentity) return parse_identity(content).has_value();
-        if (holds == Holds::kSummed) return base::without_sum(content).has_value();
+        if (holds == Holds::kSummed) return base::verify_and_strip_checksum(content).has_value();
         if (holds == Holds::kKey && cluster::is_sealed_file(content))
             return cluster::decode_sealed_file(content).has_value();
         if (holds == Holds::kKey) return crypto::SigningKey::from_pem(content).has_value();
@@ -48,7 +48,7 @@ constexpr std::array<SparedFile, 7> kSpared{{{kFormatFile, Holds::kIdentity},
                                              {cluster::kNodeCertificateFile, Holds::kCertificate},
                                              {cluster::kCaFile, Holds::kCertificate},
                                              {cluster::kOtherCaFile, Holds::kCertificate},
-                                             {cluster::kAcquaintancesFile, Holds::kSummed},
+                                             {cluster::kKnownMembersFile, Holds::kSummed},
                                              {kSavedFlagsFile, Holds::kSummed}}};
 
 std::string spare_of(std::string_view name) { return fmt::format("{}/{}", kSpareDir, name); }

@@ -87,7 +87,7 @@ TEST_F(Spares, AnOldCopyUndoesNoChange) {
     runtime::Disk* const disk = &machine.world().disk;
     Identity identity = claimed().value();
     identity.is_newcomer = true;
-    sim.run_on(machine, succeed(note_format(disk, identity)));
+    sim.run_on(machine, succeed(write_format_file(disk, identity)));
     sim.run_on(machine, succeed(runtime::write_file(disk, "ca.other.crt",
                                                     machine.durable_content("ca.crt").value())));
     machine.make_unreadable("hamster.format", 0);

@@ -30,7 +30,7 @@ Task<void> StopCheck::check() {
     next_at_ = clock.now() + std::chrono::seconds(1);
     proto::CanStopRequest asked;
     asked.set_node_id(std::string(node_->facts.node.view()));
-    const auto judged = co_await node_->cluster->keeper().can_stop(std::move(asked));
+    const auto judged = co_await node_->cluster->controller().can_stop(std::move(asked));
     verdict_ = judged && judged->yes();
     ++ended_;
     is_checking_ = false;

@@ -32,7 +32,7 @@ Task<bool> may_rebuild_index(admin::Backend* node) {
     }
     proto::CanStopRequest asked;
     asked.set_node_id(std::string(node->facts.node.view()));
-    const auto judged = co_await node->cluster->keeper().can_stop(std::move(asked));
+    const auto judged = co_await node->cluster->controller().can_stop(std::move(asked));
     co_return judged && judged->yes();
 }
 

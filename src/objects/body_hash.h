@@ -32,21 +32,21 @@ class BodyHash {
 };
 
 // The result of comparing a body that was stored again with the old blob.
-enum class Likeness : std::uint8_t {
+enum class HashMatch : std::uint8_t {
     kSame,     // equal, or the old blob has no hash
     kUnknown,  // the new blob has no hash: its writer still assumed an older format level
     kOther,
 };
-inline Likeness compare(std::uint64_t hash, const proto::Blob& old) {
-    if (old.hash() == 0 || hash == old.hash()) return Likeness::kSame;
-    return hash == 0 ? Likeness::kUnknown : Likeness::kOther;
+inline HashMatch compare(std::uint64_t hash, const proto::Blob& old) {
+    if (old.hash() == 0 || hash == old.hash()) return HashMatch::kSame;
+    return hash == 0 ? HashMatch::kUnknown : HashMatch::kOther;
 }
-inline Likeness compare(const proto::Blob& anew, const proto::Blob& old) {
+inline HashMatch compare(const proto::Blob& anew, const proto::Blob& old) {
     return compare(anew.hash(), old);
 }
 // For the plain bytes of a compressed blob.
-inline Likeness compare_plain(std::uint64_t hash, const proto::Blob& old) {
-    return hash == old.compressed().plain_hash() ? Likeness::kSame : Likeness::kOther;
+inline HashMatch compare_plain(std::uint64_t hash, const proto::Blob& old) {
+    return hash == old.compressed().plain_hash() ? HashMatch::kSame : HashMatch::kOther;
 }
 
 }  // namespace hamster::objects

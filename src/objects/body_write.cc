@@ -50,7 +50,7 @@ BodyWrite::BodyWrite(const Context* context, LoopState* loop, Target target,
             lane.is_dropped = std::make_shared<std::atomic<bool>>(false);
         }
     }
-    HAMSTER_ASSERT(target_.present() >= floor_of(target_.profile), target_.present());
+    HAMSTER_ASSERT(target_.present() >= write_quorum(target_.profile), target_.present());
     has_failed_ = !has_enough();
 }
 
@@ -167,8 +167,8 @@ Task<void> BodyWrite::work(std::shared_ptr<BodyWrite> self, std::size_t slot) {
 
 Task<Result<void>> BodyWrite::send(std::size_t slot, Item item) {
     Lane& lane = lanes_[slot];
-    if (lane.is_local) return lane.shard->add(std::move(item.parcel.body), item.is_last);
-    return context_->client->write_remote(target_.disks[slot], std::move(item.parcel),
+    if (lane.is_local) return lane.shard->add(std::move(item.message.body), item.is_last);
+    return context_->client->write_remote(target_.disks[slot], std::move(item.message),
                                           lane.is_dropped);
 }
 
@@ -197,8 +197,9 @@ void BodyWrite::let_go_of_disk(Lane* lane) {
 }
 
 bool BodyWrite::has_enough() const {
-    const std::uint32_t floor =
-        base::planted(base::Bug::kAckBelowFloor) ? target_.profile.k : floor_of(target_.profile);
+    const std::uint32_t floor = base::planted(base::Bug::kAckBelowFloor)
+                                    ? target_.profile.k
+                                    : write_quorum(target_.profile);
     if (live_lanes() < floor) return false;
     std::optional<std::uint32_t> last;
     for (std::size_t slot = 0; slot < target_.hosts.size(); ++slot) {
@@ -262,7 +263,7 @@ void BodyWrite::on_tick(runtime::Time now) {
         const runtime::Micros waited = now - lane.moved_at;
         if (waited >= kHang && leaves_hanging_disk(slot, now)) {
             drop(slot, {Code::kTimeout, "its disk hangs"});
-        } else if (waited >= kStall && ahead >= floor_of(target_.profile)) {
+        } else if (waited >= kStall && ahead >= write_quorum(target_.profile)) {
             drop(slot, {Code::kTimeout, "it takes nothing, and the others have to wait"});
         }
     }

@@ -4,8 +4,8 @@
 // created it.
 //
 // finish() succeeds only when every remaining lane has made its shard durable, and at least
-// floor_of() lanes remain (the write quorum), on two hosts if the target names hosts. Otherwise the
-// write fails and its shards are abandoned. A lane is dropped:
+// write_quorum() lanes remain (the write quorum), on two hosts if the target names hosts. Otherwise
+// the write fails and its shards are abandoned. A lane is dropped:
 // - when its node or its disk fails;
 // - when it stalls the body although enough other lanes could continue;
 // - when its disk hangs and a new attempt would find other disks.
@@ -48,7 +48,7 @@ inline constexpr runtime::Micros kHang = std::chrono::seconds(2);
 // How often an idle lane sends a keepalive. It is well within IncomingWrites::kIdle.
 inline constexpr runtime::Micros kKeepWriteInterval = std::chrono::seconds(15);
 
-class BodyWrite final : public Watched, public std::enable_shared_from_this<BodyWrite> {
+class BodyWrite final : public TickListener, public std::enable_shared_from_this<BodyWrite> {
   public:
     // What all writes of a node work with.
     struct Context {
@@ -83,7 +83,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
 
   private:
     struct Item {
-        base::Parcel parcel;  // the slice; for another node with the head of the request
+        base::SplitMessage message;  // the slice; for another node with the head of the request
         bool is_last = false;
     };
     struct Lane {
@@ -129,7 +129,7 @@ class BodyWrite final : public Watched, public std::enable_shared_from_this<Body
     Lease lease_;
     std::optional<erasure::Codec> codec_;  // if there is anything to encode
     std::vector<Lane> lanes_;
-    std::unique_ptr<Watch> watch_;
+    std::unique_ptr<TickSubscription> watch_;
     std::uint32_t next_stripe_ = 0;
     std::uint64_t held_ = 0;  // slices in memory
     bool is_waiting_ = false;

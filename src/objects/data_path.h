@@ -18,7 +18,7 @@
 #include "objects/local_node.h"
 #include "objects/local_shards.h"
 #include "objects/loop_state.h"
-#include "objects/peers/departure.h"
+#include "objects/peers/graceful_stop.h"
 #include "objects/peers/keep_sender.h"
 #include "objects/peers/overload.h"
 #include "objects/peers/peer_health.h"
@@ -40,16 +40,16 @@ class DataPath final : public Service {
     // Once, before any request. `repair` must live until stop() has returned. Control loop.
     void start(Repair* repair);
     // Before a graceful stop(): waits, while still serving, until no other node needs this one.
-    runtime::Task<bool> drain(runtime::Micros limit) { return departure_.run(limit); }
+    runtime::Task<bool> drain(runtime::Micros limit) { return graceful_stop_.run(limit); }
     // After the last request. Ends all that runs in node().background(), and the reconciler.
     // Control loop.
     runtime::Task<void> stop();
 
     runtime::Task<Result<StoredBody>> store(
         BodySource* source, std::optional<std::uint64_t> size_hint,
-        const keys::Sealer* sealer = nullptr,
+        const keys::SealingKey* sealing_key = nullptr,
         proto::Compression::Mode mode = proto::Compression::OFF) override {
-        return writer_.store(source, size_hint, sealer, Width::kMayNarrow, mode);
+        return writer_.store(source, size_hint, sealing_key, Width::kMayNarrow, mode);
     }
     runtime::Task<Result<StoredBody>> follow_layout(StoredBody body) override {
         return follower_.follow_layout(std::move(body));
@@ -99,7 +99,7 @@ class DataPath final : public Service {
     ShardClient client_;
     ShardSearch search_{&node_, &client_};
     ShardServer server_;
-    Departure departure_{&node_, &health_, &server_};
+    GracefulStop graceful_stop_{&node_, &health_, &server_};
     KeepSender keep_sender_;
     WritePath writer_;
     ReadPath reader_;

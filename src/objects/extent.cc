@@ -7,7 +7,7 @@
 
 namespace hamster::objects {
 
-Holders holders_by_slot(const proto::Blob& row, const meta::PartitionPlaces& places,
+Holders holders_by_slot(const proto::Blob& row, const meta::PartitionDisks& places,
                         const base::NodeId& founder) {
     Holders holders(meta::width_of(row));
     for (std::size_t slot = 0; slot < holders.size(); ++slot) {
@@ -73,11 +73,11 @@ std::optional<StripeRead> StripeCursor::next() {
     HAMSTER_ASSERT(take > 0, position, extent.length);
     StripeRead read{extent.blob, stripe, skip, take};
     // All disks of a blob read ahead at once, so each takes a shorter run.
-    const std::uint32_t run = shards::Ahead::kLongestRun / std::min(shape.k(), 4U);
+    const std::uint32_t run = shards::ReadAhead::kLongestRun / std::min(shape.k(), 4U);
     const auto first = static_cast<std::uint32_t>(extent.offset / stripe_bytes);
     const auto last =
         static_cast<std::uint32_t>((extent.offset + extent.length - 1) / stripe_bytes);
-    read.ahead = shards::Ahead::in_runs(stripe - first, last + 1 - first, run);
+    read.ahead = shards::ReadAhead::in_runs(stripe - first, last + 1 - first, run);
     done_ += take;
     if (done_ == extent.length) {
         ++at_;

@@ -33,7 +33,7 @@ struct BlobMap {
 };
 
 // `founder`: as in meta::places_of().
-Holders holders_by_slot(const proto::Blob& row, const meta::PartitionPlaces& places,
+Holders holders_by_slot(const proto::Blob& row, const meta::PartitionDisks& places,
                         const base::NodeId& founder);
 
 // Bytes [offset, offset + length) of one blob.
@@ -51,7 +51,7 @@ struct StripeRead {
     std::uint32_t stripe = 0;
     std::uint64_t skip = 0;
     std::uint64_t take = 0;
-    shards::Ahead ahead{};  // never beyond the range that is read
+    shards::ReadAhead ahead{};  // never beyond the range that is read
 };
 
 // What to read of one data slice: `take` bytes after the first `skip`.

@@ -36,12 +36,12 @@ Task<Result<StoredBody>> LayoutFollower::follow_layout(StoredBody body) {
     layout_->age();
     CO_TRY_ASSIGN(const meta::View view, co_await node_->metadata->view());
     CO_TRY_ASSIGN(const proto::Layout layout, view.layout());
-    CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(*blob)));
+    CO_TRY_ASSIGN(const meta::PartitionDisks places, view.places(base::partition_of(*blob)));
     if (places.nodes.size() < shape.width() || shape.m() < layout.m()) {
         auto anew = co_await store_anew(std::move(body), *blob, shape);
         co_return anew;
     }
-    const PullOrder order{place_of(body, *blob, shape), {}};
+    const PullRequest order{place_of(body, *blob, shape), {}};
     StoredBody moved = body;
     std::vector<std::uint64_t> bits;
     std::vector<Task<bool>> pulls;
@@ -60,7 +60,7 @@ Task<Result<StoredBody>> LayoutFollower::follow_layout(StoredBody body) {
         missing = pulled[i] ? missing & ~bits[i] : missing | bits[i];
     }
     const auto present = shape.width() - static_cast<std::uint32_t>(std::popcount(missing));
-    if (present < floor_of(shape.geometry.profile)) {
+    if (present < write_quorum(shape.geometry.profile)) {
         moved.blob->mutable_geometry()->set_missing(~fetched);
         co_await writer_->discard(std::move(moved));
         auto anew = co_await store_anew(std::move(body), *blob, shape);
@@ -77,7 +77,7 @@ Task<Result<StoredBody>> LayoutFollower::store_anew(StoredBody body, base::BlobI
                                                     Shape shape) {
     auto table = co_await layout_->refresh();  // else it could get the old shape again
     CO_TRY(table);
-    meta::PartitionPlaces places;
+    meta::PartitionDisks places;
     places.nodes = body.nodes;
     const proto::Blob& row = body.blob->geometry();
     const auto map = std::make_shared<const BlobMap>(
@@ -95,7 +95,7 @@ Task<Result<StoredBody>> LayoutFollower::store_anew(StoredBody body, base::BlobI
     reader.reset();
     CO_TRY(stored);
     HAMSTER_ASSERT(stored->size == size, stored->size, size);
-    if (compare(stored->blob->geometry(), body.blob->geometry()) != Likeness::kSame) {
+    if (compare(stored->blob->geometry(), body.blob->geometry()) != HashMatch::kSame) {
         co_await writer_->discard(std::move(*stored));
         co_return fail(Code::kUnavailable, "blob " + blob.hex() + " reads as another body");
     }

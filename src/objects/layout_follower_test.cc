@@ -41,7 +41,7 @@ Task<proto::Answer::Status> propose(SimCluster* cluster, std::string key, Stored
 
 // Orders to pull that nodes got. They are answered as told; the shards stay where they are.
 struct Pulls {
-    std::map<base::NodeId, PullOrder> orders;
+    std::map<base::NodeId, PullRequest> orders;
     std::set<base::NodeId> failing;
 
     void listen(SimCluster* cluster) {
@@ -70,7 +70,7 @@ Task<void> one_slot_moves(SimCluster* cluster) {
     EXPECT_EQ(followed->blob->layout_version(), 2U);
     EXPECT_EQ(followed->blob->geometry().missing(), 0U);
     EXPECT_EQ(pulls.orders.size(), 1U) << "the other slots are where they were";
-    const PullOrder& order = pulls.orders.at(node_id(4));
+    const PullRequest& order = pulls.orders.at(node_id(4));
     EXPECT_EQ(before.nodes[order.slot.value], testing::disk_id(3));
     EXPECT_EQ(followed->nodes[order.slot.value], testing::disk_id(4));
     EXPECT_EQ(order.blob.blob.view(), before.blob->blob_id());

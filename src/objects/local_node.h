@@ -11,7 +11,7 @@
 
 #include "base/ids.h"
 #include "keys/key_ring.h"
-#include "limit/delays.h"
+#include "limit/latency_counts.h"
 #include "meta/group.h"
 #include "objects/local_disks.h"
 #include "objects/peers/disk_owners.h"
@@ -46,7 +46,7 @@ struct Options {
     std::function<bool()> is_overloaded{};
     // See limit::Limiter::delays(). Any thread. If empty, repair does not yield to clients of any
     // node.
-    std::function<limit::Delays(bool disturbs)> delays{};
+    std::function<limit::LatencyCounts(bool disturbs)> delays{};
 };
 
 class LocalNode {

@@ -9,7 +9,7 @@ namespace hamster::objects {
 using runtime::Task;
 
 Task<Result<base::Buffer>> LocalShards::read(base::DiskId disk, shards::ShardId shard,
-                                             std::uint32_t stripe, shards::Ahead ahead) {
+                                             std::uint32_t stripe, shards::ReadAhead ahead) {
     const LocalDiskPtr own = node_->disks.find(disk);
     if (own == nullptr) co_return std::unexpected(out_of_use(disk));
     auto slice = co_await own->shards->read(shard, stripe, ahead);
@@ -17,9 +17,9 @@ Task<Result<base::Buffer>> LocalShards::read(base::DiskId disk, shards::ShardId 
     co_return slice;
 }
 
-Task<std::vector<Holding>> LocalShards::look_up(base::DiskId disk,
-                                                std::vector<shards::ShardId> shards) {
-    std::vector<Holding> holdings(shards.size(), Holding::kUnknown);
+Task<std::vector<ShardState>> LocalShards::look_up(base::DiskId disk,
+                                                   std::vector<shards::ShardId> shards) {
+    std::vector<ShardState> holdings(shards.size(), ShardState::kUnknown);
     const LocalDiskPtr own = node_->disks.find(disk);
     if (own == nullptr || (node_->disks.has_several() && own->hangs())) co_return holdings;
     const auto all = co_await own->shards->look_up_all(shards);
@@ -32,8 +32,8 @@ Task<std::vector<Holding>> LocalShards::look_up(base::DiskId disk,
         }
         const bool is_dying = !found && found.error().code != Code::kCorrupt;
         if (own->is_out() || (is_dying && node_->disks.has_several())) break;
-        const Holding listed = found && *found ? Holding::kWhole : Holding::kNone;
-        holdings[i] = repair().holding_of(own->id, shards[i], listed);
+        const ShardState listed = found && *found ? ShardState::kWhole : ShardState::kNone;
+        holdings[i] = repair().shard_state_of(own->id, shards[i], listed);
     }
     co_return holdings;
 }
@@ -49,7 +49,7 @@ Task<Result<void>> LocalShards::restore(base::DiskId disk, BlobPlace blob, base:
 }
 
 // A complete shard is deleted only if no metadata names it, because the requester may be mistaken.
-Task<Result<void>> LocalShards::remove_unnamed(base::DiskId disk, shards::ShardId shard) {
+Task<Result<void>> LocalShards::remove_uncommitted(base::DiskId disk, shards::ShardId shard) {
     const LocalDiskPtr own = node_->disks.find(disk);
     if (own == nullptr) co_return std::unexpected(out_of_use(disk));
     std::vector<shards::ShardId> ids;
@@ -64,7 +64,7 @@ Task<Result<void>> LocalShards::remove_unnamed(base::DiskId disk, shards::ShardI
 }
 
 Task<void> LocalShards::discard(base::DiskId disk, shards::ShardId shard) {
-    auto removed = co_await remove_unnamed(disk, shard);
+    auto removed = co_await remove_uncommitted(disk, shard);
     if (!removed) {  // the orphan scan will find it
         LOG_WARN("objects", "discard of blob {}: {}", shard.blob.hex(), removed.error().context);
     }

@@ -25,17 +25,17 @@ class LocalShards {
 
     // As Store::read(). kUnavailable if the disk is out of use, or goes out of use meanwhile.
     runtime::Task<Result<base::Buffer>> read(base::DiskId disk, shards::ShardId shard,
-                                             std::uint32_t stripe, shards::Ahead ahead = {});
+                                             std::uint32_t stripe, shards::ReadAhead ahead = {});
     // What the disk has of each. All are kUnknown if it is out of use, or is one of several and
     // hangs. Control loop.
-    runtime::Task<std::vector<Holding>> look_up(base::DiskId disk,
-                                                std::vector<shards::ShardId> shards);
+    runtime::Task<std::vector<ShardState>> look_up(base::DiskId disk,
+                                                   std::vector<shards::ShardId> shards);
     // Repair::note_suspect(), unless the disk is out of use.
     void note_suspect(const base::DiskId& disk, const shards::ShardId& shard);
     // Repair::pull(), from any loop.
     runtime::Task<Result<void>> restore(base::DiskId disk, BlobPlace blob, base::Slot slot);
     // Deletes a shard of an aborted upload. Fails with kConflict if the blob was committed.
-    runtime::Task<Result<void>> remove_unnamed(base::DiskId disk, shards::ShardId shard);
+    runtime::Task<Result<void>> remove_uncommitted(base::DiskId disk, shards::ShardId shard);
     // The same; an error is only logged.
     runtime::Task<void> discard(base::DiskId disk, shards::ShardId shard);
 

@@ -4,8 +4,8 @@ namespace hamster::objects {
 
 using runtime::Task;
 
-std::unique_ptr<Watch> LoopState::watch(Watched* watched) {
-    auto watch = std::make_unique<Watch>(watched_, watched);
+std::unique_ptr<TickSubscription> LoopState::watch(TickListener* watched) {
+    auto watch = std::make_unique<TickSubscription>(watched_, watched);
     if (!watched_->has_ticker && gate.is_open()) {
         watched_->has_ticker = true;
         runtime::spawn(executor, gate, "ticker", tick());
@@ -14,7 +14,7 @@ std::unique_ptr<Watch> LoopState::watch(Watched* watched) {
 }
 
 Task<void> LoopState::tick() {
-    const std::shared_ptr<WatchList> list = watched_;
+    const std::shared_ptr<TickList> list = watched_;
     while (!list->empty()) {
         co_await clock_->sleep(kTick);
         list->tick(clock_->now());

@@ -1,5 +1,5 @@
 // The data path's state for each event loop: the gate of its background tasks (read-ahead, slices
-// on their way to other nodes), its flow-control windows, and the shared timer of watch.h. A task
+// on their way to other nodes), its flow-control windows, and the shared timer of ticker.h. A task
 // stays on the loop of the request that started it, so this state needs no locks. The node waits
 // for all these tasks when it stops.
 #pragma once
@@ -12,7 +12,7 @@
 
 #include "base/disk_id.h"
 #include "objects/peers/remote.h"
-#include "objects/watch.h"
+#include "objects/ticker.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
@@ -39,14 +39,14 @@ class LoopState {
     runtime::Gate gate;
     Windows windows;
 
-    // `watched` gets on_tick() while the Watch lives.
-    std::unique_ptr<Watch> watch(Watched* watched);
+    // `watched` gets on_tick() while the TickSubscription lives.
+    std::unique_ptr<TickSubscription> watch(TickListener* watched);
 
   private:
     runtime::Task<void> tick();
 
     runtime::Clock* clock_;
-    std::shared_ptr<WatchList> watched_ = std::make_shared<WatchList>();
+    std::shared_ptr<TickList> watched_ = std::make_shared<TickList>();
 };
 
 class LoopStates {

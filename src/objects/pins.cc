@@ -13,7 +13,7 @@ constexpr std::size_t kKeptFilterWords = 128 * 1024;
 
 }  // namespace
 
-std::optional<base::NodeId> AwayTable::next_holder(std::optional<base::NodeId> after) const {
+std::optional<base::NodeId> RemotePinTable::next_holder(std::optional<base::NodeId> after) const {
     base::BlobId last;
     last.raw.fill(std::byte{0xFF});
     const std::lock_guard lock(mutex_);
@@ -22,9 +22,9 @@ std::optional<base::NodeId> AwayTable::next_holder(std::optional<base::NodeId> a
     return found->first.holder;
 }
 
-std::vector<base::BlobId> AwayTable::blobs_of(base::NodeId holder,
-                                              std::optional<base::BlobId> after,
-                                              std::size_t limit) const {
+std::vector<base::BlobId> RemotePinTable::blobs_of(base::NodeId holder,
+                                                   std::optional<base::BlobId> after,
+                                                   std::size_t limit) const {
     std::vector<base::BlobId> blobs;
     const std::lock_guard lock(mutex_);
     auto at = after ? readers_.upper_bound({holder, *after})
@@ -36,7 +36,7 @@ std::vector<base::BlobId> AwayTable::blobs_of(base::NodeId holder,
     return blobs;
 }
 
-std::pair<std::size_t, std::uint64_t> KeptTable::Generation::mark_of(
+std::pair<std::size_t, std::uint64_t> ReadLeaseTable::Generation::mark_of(
     const base::BlobId& blob) const {
     auto hash = runtime::mix64(static_cast<std::uint64_t>(ends_at.us));
     hash = runtime::mix64(hash ^ base::load_le64(blob.raw.data()));
@@ -46,24 +46,25 @@ std::pair<std::size_t, std::uint64_t> KeptTable::Generation::mark_of(
     return {hash % kKeptFilterWords, bits};
 }
 
-void KeptTable::Generation::add_to_filter(const base::BlobId& blob) {
+void ReadLeaseTable::Generation::add_to_filter(const base::BlobId& blob) {
     filter.resize(kKeptFilterWords);
     const auto [word, bits] = mark_of(blob);
     filter[word] |= bits;
 }
 
-bool KeptTable::Generation::keeps(const base::BlobId& blob) const {
+bool ReadLeaseTable::Generation::keeps(const base::BlobId& blob) const {
     if (all || blobs.contains(blob)) return true;
     if (filter.empty()) return false;
     const auto [word, bits] = mark_of(blob);
     return (filter[word] & bits) == bits;
 }
 
-KeptTable::KeptTable(runtime::Time now, runtime::Micros lease, bool after_start) : lease_(lease) {
+ReadLeaseTable::ReadLeaseTable(runtime::Time now, runtime::Micros lease, bool after_start)
+    : lease_(lease) {
     if (after_start) generations_.push_back({.ends_at = now + lease_, .all = true});
 }
 
-std::vector<KeptTable::Generation> KeptTable::expire(runtime::Time now) {
+std::vector<ReadLeaseTable::Generation> ReadLeaseTable::expire(runtime::Time now) {
     std::vector<Generation> expired;
     while (!generations_.empty() && generations_.front().ends_at <= now) {
         blobs_ -= generations_.front().blobs.size();
@@ -73,7 +74,7 @@ std::vector<KeptTable::Generation> KeptTable::expire(runtime::Time now) {
     return expired;
 }
 
-void KeptTable::keep(const std::vector<base::BlobId>& blobs, runtime::Time now) {
+void ReadLeaseTable::keep(const std::vector<base::BlobId>& blobs, runtime::Time now) {
     std::vector<Generation> expired;
     const std::lock_guard lock(mutex_);
     expired = expire(now);
@@ -93,7 +94,7 @@ void KeptTable::keep(const std::vector<base::BlobId>& blobs, runtime::Time now) 
     }
 }
 
-bool KeptTable::is_kept(const base::BlobId& blob, runtime::Time now) {
+bool ReadLeaseTable::is_kept(const base::BlobId& blob, runtime::Time now) {
     std::vector<Generation> expired;
     const std::lock_guard lock(mutex_);
     expired = expire(now);

@@ -2,8 +2,8 @@
 // such a blob, so a download can finish even if its object is deleted meanwhile.
 //
 // - `PinTable`: blobs that readers on this node have open, wherever the shards are.
-// - `AwayTable`: those of them with shards on other nodes, which `KeepSender` notifies.
-// - `KeptTable`: blobs that other nodes have recently reported reading, each for the time of a
+// - `RemotePinTable`: those of them with shards on other nodes, which `KeepSender` notifies.
+// - `ReadLeaseTable`: blobs that other nodes have recently reported reading, each for the time of a
 //   lease.
 //
 // All event loops of a node share the tables. Each has a mutex, which is never held across a
@@ -59,23 +59,23 @@ class PinTable {
     std::unordered_map<base::BlobId, std::uint32_t> readers_;  // never iterated
 };
 
-struct AwayBlob {
+struct RemoteBlob {
     base::NodeId holder;
     base::BlobId blob;
-    auto operator<=>(const AwayBlob&) const = default;
+    auto operator<=>(const RemoteBlob&) const = default;
 };
 
-class AwayTable {
+class RemotePinTable {
   public:
-    using Key = AwayBlob;
+    using Key = RemoteBlob;
 
-    void pin(const std::vector<AwayBlob>& blobs) {
+    void pin(const std::vector<RemoteBlob>& blobs) {
         const std::lock_guard lock(mutex_);
-        for (const AwayBlob& blob : blobs) ++readers_[blob];
+        for (const RemoteBlob& blob : blobs) ++readers_[blob];
     }
-    void unpin(const std::vector<AwayBlob>& blobs) {
+    void unpin(const std::vector<RemoteBlob>& blobs) {
         const std::lock_guard lock(mutex_);
-        for (const AwayBlob& blob : blobs) {
+        for (const RemoteBlob& blob : blobs) {
             const auto found = readers_.find(blob);
             HAMSTER_ASSERT(found != readers_.end() && found->second > 0, blob.blob.hex());
             if (--found->second == 0) readers_.erase(found);
@@ -90,14 +90,14 @@ class AwayTable {
 
   private:
     mutable std::mutex mutex_;
-    std::map<AwayBlob, std::uint32_t> readers_;
+    std::map<RemoteBlob, std::uint32_t> readers_;
 };
 
 // Remembers each blob for one lease after its last mention, and up to one step longer. Blobs are
 // grouped in generations by expiry, so that nothing has to be searched. Generations are short,
 // because all that one releases reaches the collector at once, and after re-encoding that is every
 // old copy.
-class KeptTable {
+class ReadLeaseTable {
   public:
     static constexpr int kStepsOfLease = 12;
     // About 6 MB. Further blobs go into a Bloom filter of 1 MiB for their generation. It has no
@@ -107,7 +107,7 @@ class KeptTable {
 
     // With `after_start` every blob counts as pinned for the first lease, because the keep messages
     // that the previous process received are lost.
-    KeptTable(runtime::Time now, runtime::Micros lease, bool after_start);
+    ReadLeaseTable(runtime::Time now, runtime::Micros lease, bool after_start);
 
     void keep(const std::vector<base::BlobId>& blobs, runtime::Time now);
     [[nodiscard]] bool is_kept(const base::BlobId& blob, runtime::Time now);
@@ -133,7 +133,7 @@ class KeptTable {
     std::size_t blobs_ = 0;               // in all sets
 };
 
-// Pins one reader's blobs in a PinTable or AwayTable for as long as it lives.
+// Pins one reader's blobs in a PinTable or RemotePinTable for as long as it lives.
 template <class Table>
 class PinnedIn {
   public:
@@ -150,6 +150,6 @@ class PinnedIn {
     std::vector<typename Table::Key> blobs_;
 };
 using Pins = PinnedIn<PinTable>;
-using AwayPins = PinnedIn<AwayTable>;
+using RemotePins = PinnedIn<RemotePinTable>;
 
 }  // namespace hamster::objects

@@ -59,7 +59,7 @@ class Choice {
         }
         return is_whole() && worth_.is_spread && worth_.staying == profile_.width();
     }
-    [[nodiscard]] bool will_do() const { return worth_.present >= floor_of(profile_); }
+    [[nodiscard]] bool will_do() const { return worth_.present >= write_quorum(profile_); }
     [[nodiscard]] bool is_whole() const { return worth_.present == profile_.width(); }
     [[nodiscard]] bool is_spread() const { return worth_.is_spread; }
 
@@ -187,8 +187,8 @@ std::optional<Target> choose_whole(const LayoutTable& table, std::uint64_t size,
     const auto [widest, m] = wanted_for(table, size);
     for (std::uint32_t k = widest; k >= (may_narrow ? 1 : widest); --k) {
         const erasure::Profile profile{k, m};
-        const bool is_taken =
-            k == widest || k == 1 || takes_any_k(table) || placement::is_on_node_ladder(profile);
+        const bool is_taken = k == widest || k == 1 || takes_any_k(table) ||
+                              placement::is_single_disk_default(profile);
         if (!is_taken || all_up < profile.width()) continue;
         Choice choice(&table, profile, &up);
         (void)draw(chooser, &choice);
@@ -200,7 +200,7 @@ std::optional<Target> choose_whole(const LayoutTable& table, std::uint64_t size,
 // Copies find a place wherever the layout's profile does.
 bool has_place(const LayoutTable& table, const IsUp& is_up) {
     const erasure::Profile copies{1, table.profile().m};
-    return has_partition(table, copies.width(), floor_of(copies), is_up);
+    return has_partition(table, copies.width(), write_quorum(copies), is_up);
 }
 
 bool has_whole_place(const LayoutTable& table, std::uint64_t size, const IsUp& is_up) {

@@ -11,8 +11,8 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "kv/cold_reads.h"
-#include "objects/ahead_reader.h"
-#include "objects/compression/unpacking_reader.h"
+#include "objects/compression/decompressing_reader.h"
+#include "objects/read_ahead.h"
 
 namespace hamster::objects {
 
@@ -43,7 +43,7 @@ struct ReadState {
     StripeCursor cursor;
     Lease lease;
     std::unique_ptr<const Pins> pins;
-    std::unique_ptr<const AwayPins> away;
+    std::unique_ptr<const RemotePins> away;
     std::unique_ptr<const Need> need;
     std::uint64_t stripe_bytes = 0;  // of the largest stripe, what its data slices take
     std::size_t most_ahead = 0;
@@ -182,7 +182,7 @@ std::vector<base::BlobId> blobs_of(const std::vector<Extent>& extents) {
 }
 
 // Every other node that may be asked for a shard.
-void add_away_blobs(const LocalNode& here, const BlobMap& blob, std::vector<AwayBlob>* away) {
+void add_remote_blobs(const LocalNode& here, const BlobMap& blob, std::vector<RemoteBlob>* away) {
     if (!here.is_shared()) return;
     for (const std::vector<base::DiskId>& holders : blob.holders) {
         for (const base::DiskId& disk : holders) {
@@ -298,12 +298,12 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open(meta::View view,
 Task<ReadPath::Opened> ReadPath::open_packed(const meta::View* view, std::vector<Extent> extents,
                                              std::uint64_t length, const crypto::Key256* clients) {
     const Pins pins(pins_, blobs_of(extents));  // until the reader has its own
-    std::vector<Unpacking> unpackings;
+    std::vector<Decompression> unpackings;
     unpackings.reserve(extents.size());
     std::vector<Extent> framed;
     std::uint64_t memory = 0;
     for (const Extent& extent : extents) {
-        CO_TRY_ASSIGN(Unpacking unpacking, unpacking_of(extent));
+        CO_TRY_ASSIGN(Decompression unpacking, decompression_of(extent));
         if (unpacking.frames) memory = std::max(memory, unpacking.frames->memory_bytes());
         if (unpacking.frames && unpacking.frames->must_look_up()) {  // only the first or the last
             std::vector<Extent> entries;
@@ -317,14 +317,15 @@ Task<ReadPath::Opened> ReadPath::open_packed(const meta::View* view, std::vector
     Lease lease(memory_->bodies());
     CO_TRY(co_await memory_->grow_first(&lease, memory, largest_stripe(extents)));
     CO_TRY_ASSIGN(auto stored, co_await open_decrypted(view, std::move(framed), clients));
-    auto opened = co_await unpacking_reader(std::move(stored), std::move(unpackings),
-                                            std::move(lease), &node_->control->pool, &frames_read_);
+    auto opened =
+        co_await decompressing_reader(std::move(stored), std::move(unpackings), std::move(lease),
+                                      &node_->control->pool, &frames_read_);
     // A long body is unpacked while the loop sends, if the node has room for that.
     const std::uint64_t ahead_bytes = kBuffersAhead * kFrameBytes;
     Lease ahead(memory_->bodies());
     if (!opened || length <= ahead_bytes || !ahead.widen_to(ahead_bytes)) co_return opened;
     LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
-    co_return ahead_reader(std::move(*opened), &loop->gate, std::move(ahead));
+    co_return with_read_ahead(std::move(*opened), &loop->gate, std::move(ahead));
 }
 
 Task<ReadPath::Opened> ReadPath::open_decrypted(const meta::View* view, std::vector<Extent> extents,
@@ -341,7 +342,7 @@ Task<ReadPath::Opened> ReadPath::open_decrypted(const meta::View* view, std::vec
 
 Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector<Extent> extents,
                                              std::uint64_t length, const crypto::Key256* clients) {
-    std::vector<Opening> openings;
+    std::vector<Decryption> openings;
     openings.reserve(extents.size());
     for (std::size_t i = 0; i < extents.size(); ++i) {
         const proto::Blob& blob = extents[i].blob->row;
@@ -355,7 +356,7 @@ Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector
                 opened_key = node_->options.keys->open(*view, blob.seal(), clients);
             }
             CO_TRY_ASSIGN(const crypto::Key256 key, opened_key);
-            CO_TRY_ASSIGN(Opening opening, open_extent(&extents[i], blob, key));
+            CO_TRY_ASSIGN(Decryption opening, open_extent(&extents[i], blob, key));
             if (i > 0) opening.cipher.reset();  // a kilobyte for each of 10,000 parts
             openings.push_back(std::move(opening));
         } else {
@@ -363,7 +364,7 @@ Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector
         }
         if ((i + 1) % kLookUpsPerTurn == 0) co_await runtime::yield();
     }
-    Opening* const only = openings.size() == 1 ? &openings.front() : nullptr;
+    Decryption* const only = openings.size() == 1 ? &openings.front() : nullptr;
     auto opened = co_await open_extents(std::move(extents), only);
     if (!opened || (only != nullptr && only->stored == 0)) co_return opened;
     // A long body is decrypted on the pool while the loop sends, if the node has room for that:
@@ -371,12 +372,12 @@ Task<ReadPath::Opened> ReadPath::open_sealed(const meta::View* view, std::vector
     const std::uint64_t job_bytes = kPiecesOnPool * crypto::kPieceBytes;
     Lease lease(memory_->bodies());
     if (length <= kBuffersAhead * job_bytes || !lease.widen_to((kBuffersAhead + 2) * job_bytes)) {
-        co_return opening_reader(std::move(*opened), std::move(openings), nullptr);
+        co_return decrypting_reader(std::move(*opened), std::move(openings), nullptr);
     }
     LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
-    co_return ahead_reader(
-        opening_reader(std::move(*opened), std::move(openings), &node_->control->pool), &loop->gate,
-        std::move(lease));
+    co_return with_read_ahead(
+        decrypting_reader(std::move(*opened), std::move(openings), &node_->control->pool),
+        &loop->gate, std::move(lease));
 }
 
 Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_blob(meta::View view,
@@ -403,7 +404,7 @@ Task<ReadPath::Opened> ReadPath::open_plain(meta::View view, meta::BlobEntry blo
 
 // Blobs are pinned before anything is read; the collector's grace covers the time since the view.
 Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_extents(std::vector<Extent> extents,
-                                                                 Opening* only) {
+                                                                 Decryption* only) {
     StripeCursor cursor(std::move(extents));
     std::optional<StripeRead> first = cursor.next();
     HAMSTER_ASSERT(first.has_value());
@@ -412,15 +413,15 @@ Task<Result<std::unique_ptr<BodyReader>>> ReadPath::open_extents(std::vector<Ext
 }
 
 // Pinned only until the stripe is in hand, and at other nodes only if it has to wait.
-Task<ReadPath::Opened> ReadPath::open_short(StripeRead read, Opening* only) {
+Task<ReadPath::Opened> ReadPath::open_short(StripeRead read, Decryption* only) {
     const auto executor = co_await runtime::asio::this_coro::executor;
     LoopState* const loop = loops_->of(executor);
     const std::shared_ptr<const BlobMap> blob = read.blob;
     const Pins pins(pins_, {blob->id});
-    std::unique_ptr<const AwayPins> away;
+    std::unique_ptr<const RemotePins> away;
     const auto pin_away = [this, &blob, &away] {
-        std::vector<AwayBlob> blobs;
-        add_away_blobs(*node_, *blob, &blobs);
+        std::vector<RemoteBlob> blobs;
+        add_remote_blobs(*node_, *blob, &blobs);
         if (!blobs.empty()) away = keep_sender_->pin(std::move(blobs));
     };
     Lease lease(memory_->bodies());
@@ -442,8 +443,8 @@ Task<ReadPath::Opened> ReadPath::open_long(StripeRead first, StripeCursor rest) 
                                              Lease(memory_->bodies()));
     const std::vector<Extent>& extents = state->cursor.extents();
     state->pins = std::make_unique<const Pins>(pins_, blobs_of(extents));
-    std::vector<AwayBlob> away;
-    for (const Extent& extent : extents) add_away_blobs(*node_, *extent.blob, &away);
+    std::vector<RemoteBlob> away;
+    for (const Extent& extent : extents) add_remote_blobs(*node_, *extent.blob, &away);
     if (!away.empty()) state->away = keep_sender_->pin(std::move(away));
     state->need =
         std::make_unique<const Need>(context_.health->needed(), needed_for(*node_, extents));

@@ -40,7 +40,7 @@ class ReadPath {
     // given for an encrypted read of one extent. If that is a single piece, it is decrypted at
     // once, and `only` then expects no more bytes.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
-                                                                    Opening* only = nullptr);
+                                                                    Decryption* only = nullptr);
 
     // Whether a reader of this node may still need the blob.
     [[nodiscard]] bool is_pinned(const base::BlobId& blob) const { return pins_->is_pinned(blob); }
@@ -54,7 +54,7 @@ class ReadPath {
                                          const crypto::Key256* clients);
     runtime::Task<Opened> open_sealed(const meta::View* view, std::vector<Extent> extents,
                                       std::uint64_t length, const crypto::Key256* clients);
-    runtime::Task<Opened> open_short(StripeRead read, Opening* only);
+    runtime::Task<Opened> open_short(StripeRead read, Decryption* only);
     runtime::Task<Opened> open_long(StripeRead first, StripeCursor rest);
 
     const StripeFetch::Context context_;

@@ -27,8 +27,9 @@ class Repair {
     // A shard of this node was found damaged, or missing where it was looked for. Any loop.
     virtual void note_suspect(const base::DiskId& disk, const shards::ShardId& shard) = 0;
     // Adjusts `found`, the state according to the shard index, for the damage that is known.
-    [[nodiscard]] virtual Holding holding_of(const base::DiskId& disk, const shards::ShardId& shard,
-                                             Holding found) const = 0;
+    [[nodiscard]] virtual ShardState shard_state_of(const base::DiskId& disk,
+                                                    const shards::ShardId& shard,
+                                                    ShardState found) const = 0;
     // Ends its background work, if it has any, and waits for it.
     virtual runtime::Task<void> stop() { co_return; }
 };

@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t kPiecesAtOnce = 4;
 constexpr std::size_t kSealedAtOnce = kPiecesAtOnce * kPieceBytes;
 
-base::Buffer wanted_of(Opening* opening, base::Buffer plain) {
+base::Buffer wanted_of(Decryption* opening, base::Buffer plain) {
     const std::uint64_t skip = std::exchange(opening->skip, 0);
     const std::uint64_t take = std::min<std::uint64_t>(opening->take, plain.size() - skip);
     opening->take -= take;
@@ -30,9 +30,9 @@ base::Buffer wanted_of(Opening* opening, base::Buffer plain) {
 }
 }  // namespace
 
-SealingSource::SealingSource(BodySource* source, const crypto::Key256& key,
-                             std::optional<std::uint64_t> size_hint, runtime::BlockingPool* pool,
-                             Lease lease)
+EncryptingSource::EncryptingSource(BodySource* source, const crypto::Key256& key,
+                                   std::optional<std::uint64_t> size_hint,
+                                   runtime::BlockingPool* pool, Lease lease)
     : source_(source),
       pool_(pool),
       lease_(std::move(lease)),
@@ -41,19 +41,19 @@ SealingSource::SealingSource(BodySource* source, const crypto::Key256& key,
           std::clamp<std::uint64_t>(size_hint.value_or(UINT64_MAX), 1, kSealedAtOnce),
           base::kBlock)) {}
 
-std::string SealingSource::length_tag() const {
+std::string EncryptingSource::length_tag() const {
     HAMSTER_ASSERT(!cipher_);
     return std::string(base::as_text(length_tag_));
 }
 
 // A small body is encrypted in place: no tag comes between its bytes.
-base::MutableBytes SealingSource::room_for(base::MutableBytes out) {
+base::MutableBytes EncryptingSource::room_for(base::MutableBytes out) {
     if (size_ + read_bytes_ <= kPieceBytes) return out.first(std::min(out.size(), read_bytes_));
     if (buffer_.capacity() == 0) buffer_ = base::Buffer(read_bytes_);
     return buffer_.spare();
 }
 
-base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
+base::MutableBytes EncryptingSource::seal_into(base::MutableBytes out) {
     while (!out.empty()) {
         std::size_t n = 0;
         if (tag_left_ > 0) {
@@ -78,7 +78,7 @@ base::MutableBytes SealingSource::seal_into(base::MutableBytes out) {
     return out;
 }
 
-void SealingSource::take(base::Bytes plain) {
+void EncryptingSource::take(base::Bytes plain) {
     plain_ = plain;
     size_ += plain.size();
     is_ended_ = plain.empty();
@@ -86,12 +86,12 @@ void SealingSource::take(base::Bytes plain) {
 
 // Not at the beginning of a body: by then it has its own share of the budget, and never waits for
 // that one while it holds this.
-bool SealingSource::can_read_ahead(base::MutableBytes out) {
+bool EncryptingSource::can_read_ahead(base::MutableBytes out) {
     const bool is_worth_it = std::min(plain_.size(), out.size()) >= 2 * kPieceBytes;
     return is_worth_it && !ahead_ && size_ > 2 * kSealedAtOnce && lease_.widen_to(read_bytes_);
 }
 
-Task<Result<base::MutableBytes>> SealingSource::seal_and_read_ahead(base::MutableBytes out) {
+Task<Result<base::MutableBytes>> EncryptingSource::seal_and_read_ahead(base::MutableBytes out) {
     if (second_.capacity() == 0) second_ = base::Buffer(read_bytes_);
     auto work = [this, out]() -> Result<std::size_t> { return seal_into(out).size(); };
     std::vector<Task<Result<std::size_t>>> both;
@@ -102,7 +102,7 @@ Task<Result<base::MutableBytes>> SealingSource::seal_and_read_ahead(base::Mutabl
     co_return out.last(*done.front());
 }
 
-Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
+Task<Result<std::size_t>> EncryptingSource::read(base::MutableBytes out) {
     base::MutableBytes rest = out;
     while (true) {
         if (can_read_ahead(rest)) {
@@ -128,8 +128,8 @@ Task<Result<std::size_t>> SealingSource::read(base::MutableBytes out) {
     co_return out.size() - rest.size();
 }
 
-Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key) {
-    Opening opening;
+Result<Decryption> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key) {
+    Decryption opening;
     opening.key = key;
     crypto::BodyCipher& cipher = opening.cipher.emplace(key);
     // Only the last piece is short, and its tag covers its length. If it is the first one, too,
@@ -151,11 +151,11 @@ Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypt
     return opening;
 }
 
-bool is_last_piece(const Opening& opening, const base::Buffer& stored) {
+bool is_last_piece(const Decryption& opening, const base::Buffer& stored) {
     return opening.stored <= kSealedPieceBytes && opening.stored == stored.size();
 }
 
-Result<base::Buffer> open_last_piece(Opening* opening, base::Buffer piece) {
+Result<base::Buffer> open_last_piece(Decryption* opening, base::Buffer piece) {
     TRY(opening->cipher->open(opening->number++, piece.writable()));
     opening->stored = 0;
     piece.resize(piece.size() - kPieceTagBytes);
@@ -164,10 +164,10 @@ Result<base::Buffer> open_last_piece(Opening* opening, base::Buffer piece) {
 
 namespace {
 
-class OpeningReader final : public BodyReader {
+class DecryptingReader final : public BodyReader {
   public:
-    OpeningReader(std::unique_ptr<BodyReader> stored, std::vector<Opening> openings,
-                  runtime::BlockingPool* pool)
+    DecryptingReader(std::unique_ptr<BodyReader> stored, std::vector<Decryption> openings,
+                     runtime::BlockingPool* pool)
         : stored_(std::move(stored)), openings_(std::move(openings)), pool_(pool) {}
 
     Task<Result<base::Buffer>> next() override {
@@ -175,7 +175,7 @@ class OpeningReader final : public BodyReader {
             openings_[at_++].cipher.reset();
         }
         if (at_ == openings_.size()) co_return base::Buffer();
-        Opening* const opening = &openings_[at_];
+        Decryption* const opening = &openings_[at_];
         if (!opening->key) {
             // What comes in one buffer from below never belongs to two extents.
             auto plain = co_await stored_->next();
@@ -199,7 +199,7 @@ class OpeningReader final : public BodyReader {
 
   private:
     // The pieces in the next `sealed` bytes. One may lie in several buffers; only tags are copied.
-    Result<base::Buffer> open_pieces(Opening* opening, std::size_t sealed) {
+    Result<base::Buffer> open_pieces(Decryption* opening, std::size_t sealed) {
         base::Buffer out(crypto::opened_length(sealed));
         opening->stored -= sealed;
         while (sealed > 0) {
@@ -234,7 +234,7 @@ class OpeningReader final : public BodyReader {
     }
 
     std::unique_ptr<BodyReader> stored_;
-    std::vector<Opening> openings_;
+    std::vector<Decryption> openings_;
     runtime::BlockingPool* pool_;
     std::size_t at_ = 0;
     std::list<base::Buffer> in_hand_;  // an empty deque would allocate, for each small GET
@@ -244,10 +244,10 @@ class OpeningReader final : public BodyReader {
 
 }  // namespace
 
-std::unique_ptr<BodyReader> opening_reader(std::unique_ptr<BodyReader> stored,
-                                           std::vector<Opening> openings,
-                                           runtime::BlockingPool* pool) {
-    return std::make_unique<OpeningReader>(std::move(stored), std::move(openings), pool);
+std::unique_ptr<BodyReader> decrypting_reader(std::unique_ptr<BodyReader> stored,
+                                              std::vector<Decryption> openings,
+                                              runtime::BlockingPool* pool) {
+    return std::make_unique<DecryptingReader>(std::move(stored), std::move(openings), pool);
 }
 
 }  // namespace hamster::objects

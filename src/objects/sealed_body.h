@@ -17,12 +17,13 @@
 namespace hamster::objects {
 
 // Encrypts a body on its way in.
-class SealingSource final : public BodySource {
+class EncryptingSource final : public BodySource {
   public:
     // `source` outlives it. A long body is encrypted on `pool` while the loop reads on, if `lease`
     // can grow by a second buffer.
-    SealingSource(BodySource* source, const crypto::Key256& key,
-                  std::optional<std::uint64_t> size_hint, runtime::BlockingPool* pool, Lease lease);
+    EncryptingSource(BodySource* source, const crypto::Key256& key,
+                     std::optional<std::uint64_t> size_hint, runtime::BlockingPool* pool,
+                     Lease lease);
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
     // Of the plaintext, so far.
     [[nodiscard]] std::uint64_t size() const { return size_; }
@@ -59,7 +60,7 @@ class SealingSource final : public BodySource {
 };
 
 // The state of decrypting one extent: which pieces come next, and which of their bytes to return.
-struct Opening {
+struct Decryption {
     std::optional<crypto::Key256> key;  // nullopt: it is not encrypted
     std::uint64_t number = 0;           // of the next piece
     std::uint64_t stored = 0;           // bytes to come, tags included
@@ -69,19 +70,19 @@ struct Opening {
 };
 // Widens the extent of an encrypted blob to whole pieces. Fails with kCorrupt if the blob's length
 // has changed; for a single short piece, decrypting it detects that instead.
-Result<Opening> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
+Result<Decryption> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
 
 // Whether `stored` is a single piece and all that `opening` still expects, as for every small body.
-bool is_last_piece(const Opening& opening, const base::Buffer& stored);
+bool is_last_piece(const Decryption& opening, const base::Buffer& stored);
 // Decrypts such a piece in place.
-Result<base::Buffer> open_last_piece(Opening* opening, base::Buffer piece);
+Result<base::Buffer> open_last_piece(Decryption* opening, base::Buffer piece);
 
 // Decrypted in one job of the pool: enough to pay for the two changes of thread.
 inline constexpr std::size_t kPiecesOnPool = 8;
 
 // Decrypts on `pool`; without one, on the loop.
-std::unique_ptr<BodyReader> opening_reader(std::unique_ptr<BodyReader> stored,
-                                           std::vector<Opening> openings,
-                                           runtime::BlockingPool* pool);
+std::unique_ptr<BodyReader> decrypting_reader(std::unique_ptr<BodyReader> stored,
+                                              std::vector<Decryption> openings,
+                                              runtime::BlockingPool* pool);
 
 }  // namespace hamster::objects

@@ -86,8 +86,8 @@ Lease lease_of(std::uint64_t budget) { return Lease(std::make_shared<MemoryBudge
 Task<std::string> sealed_in_steps(std::uint64_t size, std::uint64_t announced, std::size_t step,
                                   CountingPool* pool = nullptr) {
     testing::PatternSource plain(1, size);
-    SealingSource sealing(&plain, crypto::Key256(), announced, pool,
-                          lease_of(pool != nullptr ? 1U << 20U : 0));
+    EncryptingSource sealing(&plain, crypto::Key256(), announced, pool,
+                             lease_of(pool != nullptr ? 1U << 20U : 0));
     std::string all;
     std::vector<std::byte> room(step);
     for (std::size_t n = step; n > 0;) {
@@ -133,7 +133,7 @@ Task<void> fail_while_reading_ahead() {
     CountingPool pool;
     pool.loop = co_await runtime::asio::this_coro::executor;
     testing::PatternSource plain(1, 4 * shards::kSliceBytes, true);
-    SealingSource sealing(&plain, crypto::Key256(), std::nullopt, &pool, lease_of(1U << 20U));
+    EncryptingSource sealing(&plain, crypto::Key256(), std::nullopt, &pool, lease_of(1U << 20U));
     std::vector<std::byte> room(shards::kSliceBytes);
     Result<std::size_t> got = 1;
     while (got && *got > 0) got = co_await sealing.read(room);
@@ -205,11 +205,11 @@ Result<std::unique_ptr<BodyReader>> reader_of(const std::string& stored, std::ui
     blob.set_size(crypto::sealed_length(size));
     blob.mutable_seal()->set_length_tag(stored.substr(stored.size() - crypto::kPieceTagBytes));
     Extent extent{base::BlobId(), 0, size, size, nullptr};
-    TRY_ASSIGN(Opening opening, open_extent(&extent, blob, crypto::Key256()));
-    std::vector<Opening> openings;
+    TRY_ASSIGN(Decryption opening, open_extent(&extent, blob, crypto::Key256()));
+    std::vector<Decryption> openings;
     openings.push_back(std::move(opening));
-    return opening_reader(std::make_unique<SteppedReader>(stored.substr(0, extent.length), step),
-                          std::move(openings), nullptr);
+    return decrypting_reader(std::make_unique<SteppedReader>(stored.substr(0, extent.length), step),
+                             std::move(openings), nullptr);
 }
 
 Task<Result<std::string>> opened_in_steps(std::string stored, std::size_t step) {

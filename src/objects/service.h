@@ -57,13 +57,13 @@ class Service {
   public:
     virtual ~Service() = default;
     // Reads `source` to its end and makes it durable, on the caller's loop. `size_hint` is the
-    // announced length, if any. With a `sealer` the body is encrypted. `mode` says whether it is
-    // compressed first, which it never is with SSE-C. Errors of the source pass through unchanged.
-    // Fails with kNoSpace if full disks leave no place even with all nodes up, and with
+    // announced length, if any. With a `sealing_key` the body is encrypted. `mode` says whether it
+    // is compressed first, which it never is with SSE-C. Errors of the source pass through
+    // unchanged. Fails with kNoSpace if full disks leave no place even with all nodes up, and with
     // kUnavailable if too few nodes accept their shards, if possible before anything is read.
     virtual runtime::Task<Result<StoredBody>> store(
         BodySource* source, std::optional<std::uint64_t> size_hint,
-        const keys::Sealer* sealer = nullptr,
+        const keys::SealingKey* sealing_key = nullptr,
         proto::Compression::Mode mode = proto::Compression::OFF) = 0;
     // Call it after a commit was refused because the layout had changed. It has the new disks of
     // the slots fetch their shards, or stores the body again if it is too wide for the layout.

@@ -133,10 +133,10 @@ Task<void> ask_a_disk_that_is_out(SimCluster* cluster) {
     for (std::size_t number = 1; number <= 2; ++number) {
         const base::DiskId disk = disk_id(2, number);
         auto holdings = co_await asker.client().look_up_at(disk, some);
-        EXPECT_EQ(holdings.front(), Holding::kNone);
+        EXPECT_EQ(holdings.front(), ShardState::kNone);
         cluster->node(2)->objects->disks().take_out(disk);
         holdings = co_await asker.client().look_up_at(disk, some);
-        EXPECT_EQ(holdings.front(), Holding::kUnknown);
+        EXPECT_EQ(holdings.front(), ShardState::kUnknown);
         const auto slice = co_await asker.client().read_remote(disk, SliceAddress(), 1);
         EXPECT_EQ(slice.error().code, Code::kUnavailable);
         co_await cluster->sleep_ms(1500);
@@ -237,7 +237,7 @@ SliceAddress slice_on(SimCluster* cluster, std::size_t number, std::size_t blob)
 Task<bool> send_slice(SimCluster* cluster, std::size_t number, std::size_t blob) {
     const SliceWrite write{slice_on(cluster, number, blob), shards::kSliceBytes, true};
     const std::string slice(shards::kSliceBytes, 'x');
-    base::Parcel request = encode_write(write, base::Buffer::copy_of(base::as_bytes(slice)));
+    base::SplitMessage request = encode_write(write, base::Buffer::copy_of(base::as_bytes(slice)));
     const auto written = co_await cluster->node(1)->objects->client().write_remote(
         disk_id(2, number), std::move(request), nullptr);
     co_return written.has_value();
@@ -372,13 +372,13 @@ TEST(SeveralDisks, GoldenBytesOfRequests) {
     const auto write =
         decode_write(encode_write({address}, base::Buffer::copy_of(base::as_bytes(field))));
     EXPECT_EQ(write->write.address, address);
-    const PullOrder order{{{}, {1, {{1, 1}, shards::kSliceBytes}}, {}}, base::Slot{1}, disk};
+    const PullRequest order{{{}, {1, {{1, 1}, shards::kSliceBytes}}, {}}, base::Slot{1}, disk};
     EXPECT_EQ(decode_pull(encode_pull(order)), order);
 
-    const Intake intake{.several = std::vector<DiskIntake>{{.id = disk, .hangs = true}}};
-    EXPECT_EQ(encode_intake(intake),
+    const ProbeReply intake{.several = std::vector<DiskIntake>{{.id = disk, .hangs = true}}};
+    EXPECT_EQ(encode_probe_reply(intake),
               "\x90\x0d\x01\x9a\x0d\x14\x0a\x10" + std::string(16, 'd') + "\x20\x01");
-    EXPECT_EQ(decode_intake(encode_intake(intake)), intake);
+    EXPECT_EQ(decode_probe_reply(encode_probe_reply(intake)), intake);
 }
 
 }  // namespace

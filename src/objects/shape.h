@@ -52,7 +52,7 @@ bool is_to_be_reencoded(const proto::Blob& blob, const proto::Reencode& wanted);
 
 // The write quorum: the fewest shards with which a blob counts as stored. It can then lose one more
 // and still be read, unless it has no parity at all.
-constexpr std::uint32_t floor_of(erasure::Profile profile) {
+constexpr std::uint32_t write_quorum(erasure::Profile profile) {
     return profile.m == 0 ? profile.k : profile.k + 1;
 }
 

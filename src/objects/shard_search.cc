@@ -25,7 +25,7 @@ Result<std::vector<base::DiskId>> members_to_search(const meta::View& view) {
 struct ShardSearch::Inquiry {
     std::vector<shards::ShardId> shards;  // all slots of one blob after the other
     Result<std::vector<base::DiskId>> members;
-    std::vector<std::vector<Holding>> answers;  // of each member
+    std::vector<std::vector<ShardState>> answers;  // of each member
     runtime::Event answered;
 
     [[nodiscard]] Found found(const ShardClient& client, std::size_t first,
@@ -36,13 +36,13 @@ struct ShardSearch::Inquiry {
         for (std::size_t member = 0; member < answers.size(); ++member) {
             const base::DiskId& disk = (*members)[member];
             for (std::size_t i = first; i < first + width; ++i) {
-                const Holding holding = answers[member][i];
+                const ShardState holding = answers[member][i];
                 out.mark = out.mark * kOddFactor + 1 + std::to_underlying(holding);
-                if (holding == Holding::kUnknown) {
+                if (holding == ShardState::kUnknown) {
                     out.unknown =
                         Error{Code::kUnavailable,
                               client.describe(disk) + " does not answer, and may have shards"};
-                } else if (holding != Holding::kNone) {
+                } else if (holding != ShardState::kNone) {
                     out.shards.push_back({shards[i].slot, disk});
                 }
             }
@@ -78,7 +78,7 @@ Task<ShardSearch::Found> ShardSearch::find_here(base::BlobId blob, std::uint32_t
 Task<void> ShardSearch::ask(Inquiry* inquiry) {
     inquiry->members = members_to_search(node_->metadata->here());
     if (!inquiry->members || inquiry->members->empty()) co_return;
-    std::vector<Task<std::vector<Holding>>> asking;
+    std::vector<Task<std::vector<ShardState>>> asking;
     asking.reserve(inquiry->members->size());
     for (const base::DiskId& member : *inquiry->members) {
         asking.push_back(client_->look_up_at(member, inquiry->shards));

@@ -183,7 +183,7 @@ void StripeFetch::ask(std::uint32_t slot) {
 Task<Result<base::Buffer>> StripeFetch::fetch_from(base::DiskId disk, std::uint32_t slot) {
     const shards::ShardId shard{read_.blob->id, base::Slot{static_cast<std::uint8_t>(slot)}};
     // A disk that stands in for a slow one is hardly asked for the next stripe too.
-    const shards::Ahead ahead = count(State::kSlow) > 0 ? shards::Ahead{} : read_.ahead;
+    const shards::ReadAhead ahead = count(State::kSlow) > 0 ? shards::ReadAhead{} : read_.ahead;
     if (!context_->node->is_local(disk)) {
         const SliceAddress address{.shard = shard, .stripe = read_.stripe, .ahead = ahead};
         auto away = co_await context_->client->read_remote(disk, address, length_);

@@ -35,7 +35,7 @@ inline constexpr runtime::Micros kHedgeAfter = std::chrono::milliseconds(150);
 // Trims a slice to `part`, in place.
 base::Buffer cut(base::Buffer slice, SlicePart part);
 
-class StripeFetch final : public Watched, public std::enable_shared_from_this<StripeFetch> {
+class StripeFetch final : public TickListener, public std::enable_shared_from_this<StripeFetch> {
   public:
     // What all reads of a node work with.
     struct Context {
@@ -99,7 +99,7 @@ class StripeFetch final : public Watched, public std::enable_shared_from_this<St
     std::vector<std::uint32_t> wanted_;  // slots
     std::vector<Part> parts_;            // by slot
     Lease scratch_;                      // for slices that are not wanted themselves
-    std::unique_ptr<Watch> watch_;
+    std::unique_ptr<TickSubscription> watch_;
     ShardSearch::Found elsewhere_;  // than the layout says
     bool has_searched_ = false;
     bool is_over_ = false;

@@ -14,7 +14,7 @@ namespace {
 
 // A disk that failed a moment ago may be back. To leave it out would cost the body a shard for
 // sure.
-Target with_doubtful_disks(Target target, const PeerHealth& health) {
+Target with_avoided_disks(Target target, const PeerHealth& health) {
     for (std::size_t slot = 0; slot < target.disks.size(); ++slot) {
         if (!target.has(slot) && health.is_worth_a_try(target.disks[slot])) {
             target.missing &= ~(1ULL << slot);
@@ -74,7 +74,7 @@ Result<Target> TargetChooser::choose_from(const LayoutTable& table, std::uint64_
     }
     const Chooser first{draw, [this](base::DiskId disk) { return health_->takes_shards(disk); }};
     auto target = choose(table, size, first);
-    if (target) return with_doubtful_disks(std::move(*target), *health_);
+    if (target) return with_avoided_disks(std::move(*target), *health_);
     const Chooser second{draw, [this](base::DiskId disk) {
                              const LocalDiskPtr own = node_->disks.find(disk);
                              return own ? !own->shards->is_full() && !own->shards->is_read_only()

@@ -11,7 +11,7 @@
 #include "base/planted.h"
 #include "base/reason.h"
 #include "objects/body_hash.h"
-#include "objects/compression/packing_source.h"
+#include "objects/compression/compressing_source.h"
 #include "objects/fixed_length.h"
 #include "objects/sealed_body.h"
 
@@ -110,32 +110,32 @@ WritePath::WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemor
 
 Task<Result<StoredBody>> WritePath::store(BodySource* source,
                                           std::optional<std::uint64_t> size_hint,
-                                          const keys::Sealer* sealer, Width width,
+                                          const keys::SealingKey* sealing_key, Width width,
                                           proto::Compression::Mode mode) {
     if (mode == proto::Compression::ON && base::planted(base::Bug::kSealedShrinks)) {
         mode = proto::Compression::ALSO_ENCRYPTED;
     }
     const bool may_be_encrypted = mode == proto::Compression::ALSO_ENCRYPTED;
-    const bool packs = sealer != nullptr ? may_be_encrypted && !sealer->clients
-                                         : may_be_encrypted || mode == proto::Compression::ON;
-    if (packs) return store_packed(source, size_hint, sealer, width, may_be_encrypted);
-    if (sealer != nullptr) return store_sealed(source, size_hint, sealer, width);
+    const bool packs = sealing_key != nullptr ? may_be_encrypted && !sealing_key->clients
+                                              : may_be_encrypted || mode == proto::Compression::ON;
+    if (packs) return store_packed(source, size_hint, sealing_key, width, may_be_encrypted);
+    if (sealing_key != nullptr) return store_sealed(source, size_hint, sealing_key, width);
     return store_as_it_is(source, size_hint, width);
 }
 
 // The hint stays that of the plain bytes: what follows copes with a body of another length.
 Task<Result<StoredBody>> WritePath::store_packed(BodySource* source,
                                                  std::optional<std::uint64_t> size_hint,
-                                                 const keys::Sealer* sealer, Width width,
+                                                 const keys::SealingKey* sealing_key, Width width,
                                                  bool may_be_encrypted) {
     const auto table = layout_->cached();
     const std::uint64_t share = stream_share(table ? table->profile() : erasure::Profile{});
     Lease lease(memory_->bodies());
-    CO_TRY(co_await memory_->grow_first(&lease, PackingSource::memory_bytes(size_hint), share));
-    PackingSource packing(source, size_hint, &node_->control->pool);
-    auto stored = co_await store(&packing, size_hint, sealer, width);
+    CO_TRY(co_await memory_->grow_first(&lease, CompressingSource::memory_bytes(size_hint), share));
+    CompressingSource packing(source, size_hint, &node_->control->pool);
+    auto stored = co_await store(&packing, size_hint, sealing_key, width);
     CO_TRY(stored);
-    const Packer& packer = packing.packer();
+    const Compressor& packer = packing.packer();
     HAMSTER_ASSERT(stored->size == packer.framed_size(), stored->size, packer.framed_size());
     packed_in_.add(packer.plain_size());
     packed_out_.add(packer.framed_size());
@@ -165,28 +165,28 @@ Task<Result<StoredBody>> WritePath::store_as_it_is(BodySource* source,
 
 Task<Result<StoredBody>> WritePath::store_sealed(BodySource* source,
                                                  std::optional<std::uint64_t> size_hint,
-                                                 const keys::Sealer* sealer, Width width) {
+                                                 const keys::SealingKey* sealing_key, Width width) {
     HAMSTER_ASSERT(node_->options.keys != nullptr);
     const crypto::Key256 secret = base::planted(base::Bug::kBodyKeyReused)
                                       ? crypto::Key256()
                                       : node_->options.keys->random().key();
-    SealingSource sealing(source, secret, size_hint, &node_->control->pool,
-                          Lease(memory_->bodies()));
+    EncryptingSource sealing(source, secret, size_hint, &node_->control->pool,
+                             Lease(memory_->bodies()));
     if (size_hint) size_hint = crypto::sealed_length(*size_hint);
     auto stored = co_await store_as_it_is(&sealing, size_hint, width);
     CO_TRY(stored);
     stored->size = sealing.size();
     if (stored->blob) {
         // Only now: a master key may have been rotated while the body came in.
-        auto sealed = node_->options.keys->seal(*sealer, secret);
+        auto sealed = node_->options.keys->seal(*sealing_key, secret);
         for (int i = 0; i < kUnlocks && !sealed && sealed.error().code == Code::kUnavailable; ++i) {
             const meta::View view = node_->metadata->here();
-            const auto unlocked = co_await node_->options.keys->unlock(view, sealer->master);
+            const auto unlocked = co_await node_->options.keys->unlock(view, sealing_key->master);
             if (!unlocked) {
                 sealed = std::unexpected(unlocked.error());
                 break;
             }
-            sealed = node_->options.keys->seal(*sealer, secret);
+            sealed = node_->options.keys->seal(*sealing_key, secret);
         }
         if (!sealed) {
             co_await discard(std::move(*stored));

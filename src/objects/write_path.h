@@ -1,8 +1,8 @@
 // Stores the bodies of objects: compresses and encrypts them if requested, chooses their disks, and
 // writes their shards. A small body is one slice, of which each slot gets a full copy. A longer one
 // is erasure-coded stripe by stripe: while the disks write one stripe, the next is read from the
-// client. store() succeeds only when a quorum of the shards is durable (floor_of() in shape.h). Any
-// event loop may call it.
+// client. store() succeeds only when a quorum of the shards is durable (write_quorum() in shape.h).
+// Any event loop may call it.
 #pragma once
 
 #include <cstdint>
@@ -26,8 +26,9 @@ class WritePath {
 
     // As in Service.
     runtime::Task<Result<StoredBody>> store(
-        BodySource* source, std::optional<std::uint64_t> size_hint, const keys::Sealer* sealer,
-        Width width = Width::kMayNarrow, proto::Compression::Mode mode = proto::Compression::OFF);
+        BodySource* source, std::optional<std::uint64_t> size_hint,
+        const keys::SealingKey* sealing_key, Width width = Width::kMayNarrow,
+        proto::Compression::Mode mode = proto::Compression::OFF);
     runtime::Task<void> discard(StoredBody body);
     // Whether a body of this size is likely to get its whole width now, all on healthy disks.
     [[nodiscard]] bool has_whole_place(std::uint64_t size) const;
@@ -35,11 +36,12 @@ class WritePath {
   private:
     runtime::Task<Result<StoredBody>> store_packed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
-                                                   const keys::Sealer* sealer, Width width,
+                                                   const keys::SealingKey* sealing_key, Width width,
                                                    bool may_be_encrypted);
     runtime::Task<Result<StoredBody>> store_sealed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
-                                                   const keys::Sealer* sealer, Width width);
+                                                   const keys::SealingKey* sealing_key,
+                                                   Width width);
     runtime::Task<Result<StoredBody>> store_as_it_is(BodySource* source,
                                                      std::optional<std::uint64_t> size_hint,
                                                      Width width);

@@ -108,7 +108,7 @@ class Balancer {
     // fewest places; empty: no chain. Breadth first, where steps by new places come before all
     // others: what is reached first is reached by the fewest kept places.
     std::vector<GroupIndex> best_chain(Scope scope, Predicate is_source, Predicate is_target) {
-        std::vector<GroupIndex> from(tree_.nodes(), kNobody);
+        std::vector<GroupIndex> from(tree_.nodes(), kUnassigned);
         std::vector<GroupIndex> reached;
         std::vector<GroupIndex> open;  // not reached yet
         for (GroupIndex node = 0; node < tree_.nodes(); ++node) {

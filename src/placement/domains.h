@@ -1,7 +1,7 @@
 // Numbers the failure domains (hosts or zones) of the disks, so that the placement code can count
-// how many slots of a partition share a domain. A slot is the position of one shard. may_go()
-// computes from such counts how many domains may fail. The code is pure and thread-safe, and
-// private to this module.
+// how many slots of a partition share a domain. A slot is the position of one shard.
+// tolerated_failures() computes from such counts how many domains may fail. The code is pure and
+// thread-safe, and private to this module.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace hamster::placement {
 
 // Returns how many domains may fail in the worst case without losing more than `spare` slots.
 // `counts` has the number of slots in each domain.
-inline std::uint32_t may_go(std::vector<std::uint32_t> counts, std::uint32_t spare) {
+inline std::uint32_t tolerated_failures(std::vector<std::uint32_t> counts, std::uint32_t spare) {
     std::ranges::sort(counts, std::greater());
     std::uint32_t groups = 0;
     for (const std::uint32_t count : counts) {

@@ -9,8 +9,8 @@ namespace hamster::placement {
 
 Draft::Draft(const Tree& tree, const Table* previous, std::span<const Place> pinned)
     : tree_(&tree),
-      at_(std::size_t{base::partitions()} * tree.width(), kNobody),
-      before_(at_.size(), kNobody),
+      at_(std::size_t{base::partitions()} * tree.width(), kUnassigned),
+      before_(at_.size(), kUnassigned),
       pinned_(at_.size()),
       load_(tree.nodes()),
       slot_load_(std::size_t{tree.nodes()} * tree.width()) {
@@ -27,7 +27,7 @@ Draft::Draft(const Tree& tree, const Table* previous, std::span<const Place> pin
         if (place.slot >= width()) continue;
         HAMSTER_ASSERT(place.partition < base::partitions(), place.partition);
         const PlaceIndex index = first_of(place.partition) + place.slot;
-        if (at_[index] != kNobody) pinned_[index] = true;
+        if (at_[index] != kUnassigned) pinned_[index] = true;
     }
 }
 
@@ -61,7 +61,7 @@ std::uint32_t Draft::closeness(PlaceIndex place, GroupIndex node, PlaceIndex exc
     std::uint32_t sum = 0;
     for (std::uint32_t i = 0; i < width(); ++i) {
         const PlaceIndex other = first + i;
-        if (other == place || other == except || at_[other] == kNobody) continue;
+        if (other == place || other == except || at_[other] == kUnassigned) continue;
         if (zone_of_[at_[other]] != zone_of_[node]) continue;
         // Objects that use the first slots only have both if they use the higher one.
         const std::uint32_t users = width() - std::max(slot, i);
@@ -77,15 +77,15 @@ void Draft::count(PlaceIndex place, std::uint32_t change) {
 }
 
 void Draft::give(PlaceIndex place, GroupIndex node) {
-    HAMSTER_ASSERT(at_[place] == kNobody && !holds(partition_of(place), node), place, node);
+    HAMSTER_ASSERT(at_[place] == kUnassigned && !holds(partition_of(place), node), place, node);
     at_[place] = node;
     count(place, 1);
 }
 
 void Draft::take(PlaceIndex place) {
-    HAMSTER_ASSERT(at_[place] != kNobody && !pinned_[place], place);
+    HAMSTER_ASSERT(at_[place] != kUnassigned && !pinned_[place], place);
     count(place, UINT32_MAX);  // minus one
-    at_[place] = kNobody;
+    at_[place] = kUnassigned;
 }
 
 void Draft::swap(PlaceIndex one, PlaceIndex other) {
@@ -102,14 +102,14 @@ void Draft::load_spread_without(PlaceIndex place, Spread& spread) const {
     spread.clear();
     const PlaceIndex first = first_of(partition_of(place));
     for (PlaceIndex other = first; other < first + width(); ++other) {
-        if (other != place && at_[other] != kNobody) spread.add(at_[other]);
+        if (other != place && at_[other] != kUnassigned) spread.add(at_[other]);
     }
 }
 
 Table Draft::table() const {
     Table table = Table::of_width(width());
     for (PlaceIndex place = 0; place < places(); ++place) {
-        HAMSTER_ASSERT(at_[place] != kNobody, place);
+        HAMSTER_ASSERT(at_[place] != kUnassigned, place);
         table.nodes[place] = tree_->id(at_[place]);
     }
     return table;

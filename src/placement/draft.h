@@ -15,7 +15,7 @@ namespace hamster::placement {
 
 // Places are counted partition by partition, slot by slot; nodes are those of the tree.
 using PlaceIndex = std::uint32_t;
-inline constexpr GroupIndex kNobody = UINT32_MAX;
+inline constexpr GroupIndex kUnassigned = UINT32_MAX;
 
 // Which places a step may change: only those that are newly assigned anyway, or also those whose
 // change moves data. Pinned places never change.
@@ -38,8 +38,8 @@ class Draft {
     [[nodiscard]] bool is_pinned(PlaceIndex place) const { return pinned_[place]; }
     // Whether its node already had it in the previous table, so that taking it away moves data.
     [[nodiscard]] bool is_kept(PlaceIndex place) const { return at_[place] == before_[place]; }
-    // Its node in the previous table. kNobody if there was none, or that node may no longer hold
-    // data.
+    // Its node in the previous table. kUnassigned if there was none, or that node may no longer
+    // hold data.
     [[nodiscard]] GroupIndex before(PlaceIndex place) const { return before_[place]; }
     [[nodiscard]] bool is_in(Scope scope, PlaceIndex place) const {
         return !is_pinned(place) && (scope == Scope::kAll || !is_kept(place));
@@ -94,7 +94,7 @@ class Draft {
     std::vector<GroupIndex> host_of_;
     std::vector<GroupIndex> zone_of_;
     std::vector<GroupIndex> at_;
-    std::vector<GroupIndex> before_;  // kNobody: its node was another one, or may not hold
+    std::vector<GroupIndex> before_;  // kUnassigned: its node was another one, or may not hold
     std::vector<bool> pinned_;
     std::vector<std::uint32_t> load_;       // of each node
     std::vector<std::uint32_t> slot_load_;  // of each node and slot

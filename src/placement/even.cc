@@ -34,7 +34,7 @@ class Evener {
   private:
     // Whether a shard is copied when the node has the place. In new slots there are none yet.
     [[nodiscard]] std::int64_t copies(PlaceIndex place, GroupIndex node) const {
-        return draft_.before(place) == kNobody || draft_.before(place) == node ? 0 : 1;
+        return draft_.before(place) == kUnassigned || draft_.before(place) == node ? 0 : 1;
     }
     [[nodiscard]] std::int64_t copied_by_swap(PlaceIndex one, PlaceIndex other) const {
         const GroupIndex node = draft_.at(one);

@@ -36,7 +36,7 @@ class Filler {
         : draft_(draft), tree_(draft.tree()), spread_(tree_), costs_(tree_.nodes()) {
         std::vector<std::uint32_t> all(draft.width());  // places to give away, by slot
         for (PlaceIndex place = 0; place < draft.places(); ++place) {
-            if (draft.at(place) == kNobody) ++all[draft.slot_of(place)];
+            if (draft.at(place) == kUnassigned) ++all[draft.slot_of(place)];
         }
         const std::uint32_t sum = std::accumulate(all.begin(), all.end(), 0U);
         done_in_slot_.resize(draft.width());
@@ -57,7 +57,7 @@ class Filler {
             bool is_costed = false;
             const PlaceIndex first = draft_.first_of(partition);
             for (PlaceIndex place = first; place < first + draft_.width(); ++place) {
-                if (draft_.at(place) != kNobody) continue;
+                if (draft_.at(place) != kUnassigned) continue;
                 if (!is_costed) cost(partition);
                 is_costed = true;
                 fill(place);
@@ -146,7 +146,7 @@ std::vector<PlaceIndex> by_right_to_stay(const Draft& draft, std::uint16_t parti
     for (std::uint32_t slot = 0; slot < draft.width(); ++slot) {
         const PlaceIndex place = draft.first_of(partition) + slot;
         const GroupIndex node = draft.at(place);
-        if (node == kNobody) continue;
+        if (node == kUnassigned) continue;
         ranked.emplace_back(
             Rank{!draft.is_pinned(place), draft.load(node) > draft.most(node),
                  draft.load(node, slot) > draft.slot_most(node), draft.cost(partition, node)},

@@ -33,7 +33,7 @@ std::size_t holders_among(std::span<const Node> nodes) {
 void keep_slots(Draft& draft) {
     for (PlaceIndex place = 0; place < draft.places(); ++place) {
         const GroupIndex node = draft.before(place);
-        if (node == kNobody || draft.is_kept(place)) continue;
+        if (node == kUnassigned || draft.is_kept(place)) continue;
         const PlaceIndex first = draft.first_of(draft.partition_of(place));
         for (PlaceIndex other = first; other < first + draft.width(); ++other) {
             if (draft.at(other) != node) continue;

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::array<Profile, 9> kSupported{
     {{1, 0}, {1, 1}, {2, 1}, {2, 2}, {3, 2}, {4, 2}, {6, 2}, {6, 3}, {8, 3}}};
-constexpr std::array<Profile, 5> kNodeLadder{{{1, 0}, {1, 1}, {2, 1}, {3, 2}, {4, 2}}};
+constexpr std::array<Profile, 5> kSingleDiskDefaults{{{1, 0}, {1, 1}, {2, 1}, {3, 2}, {4, 2}}};
 
 std::string supported_text() {
     std::string out;
@@ -29,14 +29,14 @@ bool is_supported(Profile profile) {
     return std::ranges::find(kSupported, profile) != kSupported.end();
 }
 
-bool is_on_node_ladder(Profile profile) {
-    return std::ranges::find(kNodeLadder, profile) != kNodeLadder.end();
+bool is_single_disk_default(Profile profile) {
+    return std::ranges::find(kSingleDiskDefaults, profile) != kSingleDiskDefaults.end();
 }
 
 Profile profile_for(std::size_t active_nodes) {
     HAMSTER_ASSERT(active_nodes >= 1);
-    Profile widest = kNodeLadder.front();
-    for (const Profile profile : kNodeLadder) {
+    Profile widest = kSingleDiskDefaults.front();
+    for (const Profile profile : kSingleDiskDefaults) {
         if (profile.width() <= active_nodes) widest = profile;
     }
     return widest;

@@ -21,10 +21,10 @@ using erasure::Profile;
 std::span<const Profile> supported_profiles();
 bool is_supported(Profile profile);
 // Whether profile_for() can return it. Releases before 0.16.0 know no others.
-bool is_on_node_ladder(Profile profile);
+bool is_single_disk_default(Profile profile);
 
 // The default for so many active nodes (at least 1) with one disk each: 1+0 for 1, 1+1 for 2, 2+1
-// for 3 and 4, 3+2 for 5, and 4+2 from 6 on. For nodes with several disks, see ladder.h.
+// for 3 and 4, 3+2 for 5, and 4+2 from 6 on. For nodes with several disks, see automatic_profile.h.
 Profile profile_for(std::size_t active_nodes);
 // The profile of small blobs: whole copies that survive as many losses as `profile`.
 Profile small_copies(Profile profile);

@@ -43,7 +43,8 @@ Tolerance of_slots(std::span<const DiskId> slots, const Known& known, std::uint3
     Counts zone_counts;
     for (const auto& [zone, count] : zones) zone_counts.push_back(count);
     for (const auto& [host, count] : hosts) host_counts.push_back(count);
-    return {may_go(zone_counts, spare), may_go(host_counts, spare), may_go(node_counts, spare)};
+    return {tolerated_failures(zone_counts, spare), tolerated_failures(host_counts, spare),
+            tolerated_failures(node_counts, spare)};
 }
 
 }  // namespace

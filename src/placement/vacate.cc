@@ -55,7 +55,7 @@ class SpreadLimit {
             const bool is_first = Domains::count(used.first(i), used[i]) == 0;
             if (is_first) counts.push_back(std::max(Domains::count(used, used[i]), 1U));
         }
-        return may_go(std::move(counts), profile.m);
+        return tolerated_failures(std::move(counts), profile.m);
     }
 
     Domains domains_;

@@ -115,7 +115,7 @@ void Core::receive(const RaftMessage& message) {
     const auto from = NodeId::from_bytes(message.from());
     const auto to = NodeId::from_bytes(message.to());
     if (!from || !to || *to != options_.self || *from == options_.self) return;
-    if (!step_up_to(*from, message)) return;
+    if (!check_term(*from, message)) return;
     switch (message.body_case()) {
         case RaftMessage::kRequestVote:
             return on_request_vote(*from, message);
@@ -145,7 +145,7 @@ void Core::receive(const RaftMessage& message) {
 }
 
 // Brings the term in line with the message's. False: the message is to be dropped.
-bool Core::step_up_to(const NodeId& from, const RaftMessage& message) {
+bool Core::check_term(const NodeId& from, const RaftMessage& message) {
     const Term theirs{message.term()};
     const bool asks_pre = message.has_request_vote() && message.request_vote().pre();
     if (theirs > vote_.term) {
@@ -254,7 +254,7 @@ void Core::persisted(std::uint64_t write) {
 }
 
 // A write of the log has taken an election's time so far.
-bool Core::is_disk_late() const {
+bool Core::is_disk_stalled() const {
     return !writes_.empty() &&
            ticks_ - writes_.front().since >= static_cast<std::uint64_t>(options_.election_ticks);
 }
@@ -299,13 +299,13 @@ Result<Position> Core::propose_membership(const Members& next) {
     append_own(proto::Entry::CONFIGURATION, to_proto(next).SerializeAsString());
     memberships_.emplace_back(log_.last().index, next);
     review_only_peer();
-    follow_members();
+    sync_progress_with_members();
     confirm_reads();  // who has left will not answer
     send_to_all();
     return log_.last();
 }
 
-std::optional<LogIndex> Core::take_back(LogIndex durable) {
+std::optional<LogIndex> Core::drop_unsent_entries(LogIndex durable) {
     HAMSTER_ASSERT(role_ == Role::kLeader && durable <= log_.last().index, durable.value);
     durable_ = std::max(durable_, durable);
     advance_commit();

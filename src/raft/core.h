@@ -15,7 +15,8 @@
 // - It may lose, delay, repeat and reorder messages, but never alters them.
 // - After a restart it passes in everything that was durable. A node that lost its vote must not
 //   come back under its old id.
-// - If the disk was rolled back from outside, as by restoring a VM snapshot, it calls come_back()
+// - If the disk was rolled back from outside, as by restoring a VM snapshot, it calls
+// rejoin_after_rollback()
 //   as soon as that is known.
 #pragma once
 
@@ -145,7 +146,7 @@ class Core {
     // Transfers leadership once the voter has caught up. It gives up after an election timeout.
     Result<void> transfer(const NodeId& to);
     // Makes a leader send its commit index now, instead of with its next message.
-    void tell_commit();
+    void broadcast_commit();
     // Makes a leader a follower in its own term, without notifying the other nodes.
     void step_down();
     // With false, this node starts no election and abandons one that it began. It still votes for
@@ -157,10 +158,10 @@ class Core {
     void set_floor(LogIndex index) { floor_ = index; }
 
     // Declares that this node's disk was rolled back, so that it has forgotten votes and entries of
-    // terms before `term` (core_past.cc, docs/adr/0060). Until it has caught up, its vote is
+    // terms before `term` (core_rollback.cc, docs/adr/0060). Until it has caught up, its vote is
     // "weak": it counts only if all voters agree. Nor does the node lead with a log that ends
     // before `needed`. Call it again after a restart.
-    void come_back(Term term, LogIndex needed);
+    void rejoin_after_rollback(Term term, LogIndex needed);
     // Declares that this entry was committed before the start. If the log has it, no leader may
     // replace it.
     void keep(Position committed);
@@ -172,7 +173,9 @@ class Core {
     [[nodiscard]] const Mark& reached_at_start() const { return reached_at_start_; }
 
     // True while this leader transfers leadership because its disk is far slower than the others'.
-    [[nodiscard]] bool is_making_way() const { return role_ == Role::kLeader && is_making_way_; }
+    [[nodiscard]] bool is_yielding_leadership() const {
+        return role_ == Role::kLeader && is_yielding_leadership_;
+    }
 
     // These report the completion of earlier outputs.
     void vote_persisted(const Vote& vote);
@@ -183,7 +186,7 @@ class Core {
     // other node can know the later entries, they are dropped as if they had never been proposed,
     // and the first dropped index is returned. With nullopt they all stay. Entries that stay must
     // still be written, and the first entry of the term always stays.
-    std::optional<LogIndex> take_back(LogIndex durable);
+    std::optional<LogIndex> drop_unsent_entries(LogIndex durable);
     // Reports that the log was compacted up to `index`, which was applied.
     void compacted(LogIndex index);
     // Reports that a snapshot up to `at` has durably replaced the state, and that the log on disk
@@ -206,7 +209,7 @@ class Core {
     // Committed and durable here: may be applied.
     [[nodiscard]] LogIndex can_apply() const { return std::min(commit_, durable_); }
     // True if a write has waited for the disk for an election timeout.
-    [[nodiscard]] bool is_disk_late() const;
+    [[nodiscard]] bool is_disk_stalled() const;
     [[nodiscard]] const TermMap& log() const { return log_; }
     [[nodiscard]] const Members& members() const { return memberships_.back().second; }
     [[nodiscard]] bool has_pending_membership() const {
@@ -214,7 +217,7 @@ class Core {
     }
     // True if this node leads and an entry of its term is committed. No node has a higher commit
     // index then.
-    [[nodiscard]] bool has_committed_here() const {
+    [[nodiscard]] bool has_committed_in_term() const {
         return role_ == Role::kLeader && commit_ >= term_start_;
     }
     // False after the log was lost: entries may be missing that were acknowledged (Vote::rejoin).
@@ -222,7 +225,7 @@ class Core {
     // The index at which a leader's log conflicts with an entry that this node has committed. Raft
     // alone cannot cause that: it takes nodes that continued without committed entries, as after
     // `hamster recover`. This node cannot follow any more.
-    [[nodiscard]] const std::optional<LogIndex>& parted_at() const { return parted_at_; }
+    [[nodiscard]] const std::optional<LogIndex>& diverged_at() const { return diverged_at_; }
     // How far the followers are; empty unless leading.
     [[nodiscard]] const std::map<NodeId, Progress>& progress() const { return progress_; }
 
@@ -242,7 +245,7 @@ class Core {
     [[nodiscard]] bool is_majority(const std::set<NodeId>& ids) const;
     [[nodiscard]] bool elects(const std::set<NodeId>& ids, const std::set<NodeId>& weak) const;
     [[nodiscard]] bool votes_weakly() const;
-    bool step_up_to(const NodeId& from, const proto::RaftMessage& message);
+    bool check_term(const NodeId& from, const proto::RaftMessage& message);
     [[nodiscard]] bool is_bound_to_leader(const proto::RaftMessage& message) const;
 
     // Following: core_follow.cc.
@@ -257,7 +260,7 @@ class Core {
     // Leading: core_lead.cc.
     void tick_leader();
     void review_disk();
-    void make_way();
+    void yield_leadership();
     void check_quorum();
     void on_append_reply(const NodeId& from, const proto::RaftMessage::AppendReply& reply);
     void on_accepted(const NodeId& from, Progress& peer,
@@ -268,7 +271,7 @@ class Core {
     void send_to_all();
     void heartbeat_to_all();
     void heartbeat_to(const NodeId& to, Progress& peer, LogIndex commit);
-    void follow_members();
+    void sync_progress_with_members();
     void start_read_round();
     void confirm_reads();
     void refuse_reads();
@@ -322,7 +325,7 @@ class Core {
     // The members of granted_ and votes_ whose disks were rolled back.
     std::set<NodeId> weak_granted_;
     std::set<NodeId> weak_votes_;
-    Term back_in_;                   // as of come_back()
+    Term back_in_;                   // as of rejoin_after_rollback()
     LogIndex needed_;                // the same
     LogIndex kept_;                  // as of keep()
     LogIndex unchanged_ = durable_;  // up to here the log is as it was at the start
@@ -331,7 +334,7 @@ class Core {
     LogIndex received_;  // equal to this term's leader's log up to here
     std::uint64_t round_seen_ = 0;
     bool owes_reply_ = false;  // an append is answered once it is durable
-    std::optional<LogIndex> parted_at_;
+    std::optional<LogIndex> diverged_at_;
 
     std::map<NodeId, Progress> progress_;
     LogIndex term_start_;  // the first entry of this leader's term
@@ -340,7 +343,7 @@ class Core {
     std::deque<PendingRead> reads_;       // by round
     NodeId transfer_to_;
     int transfer_ticks_ = 0;
-    bool is_making_way_ = false;  // see is_making_way()
+    bool is_yielding_leadership_ = false;  // see is_yielding_leadership()
     int heartbeat_elapsed_ = 0;
     int quorum_elapsed_ = 0;
 

@@ -26,7 +26,7 @@ void Core::become_follower(Term term, const NodeId& leader) {
 // Learners never campaign. A removed voter does until its removal is committed, because the others
 // may lack an entry that the new membership needs (4.2.2).
 bool Core::may_campaign() const {
-    if (is_kept_from_leading_ || is_disk_late()) return false;
+    if (is_kept_from_leading_ || is_disk_stalled()) return false;
     if (!has_caught_up() && (!votes_weakly() || durable_ < needed_)) return false;
     if (members().is_voter(options_.self)) return true;
     if (!has_pending_membership() || memberships_.size() < 2) return false;
@@ -123,12 +123,12 @@ void Core::become_leader() {
     heartbeat_elapsed_ = 0;
     quorum_elapsed_ = 0;
     transfer_to_ = NodeId{};
-    is_making_way_ = false;
+    is_yielding_leadership_ = false;
     vote_took_ = 0;
     // Earlier terms are committed only through an entry of the own one (3.6.2).
     append_own(proto::Entry::NOOP, {});
     term_start_ = log_.last().index;
-    follow_members();
+    sync_progress_with_members();
     send_to_all();
     advance_commit();
 }

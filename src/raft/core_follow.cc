@@ -67,7 +67,7 @@ bool Core::contradicts(LogIndex index, Term term) {
     const auto last = log_.term_at(committed);
     HAMSTER_ASSERT(last.has_value(), committed.value);
     const bool has_parted = term > *last || log_.term_at(index).value_or(term) != term;
-    if (has_parted && !parted_at_) parted_at_ = index;
+    if (has_parted && !diverged_at_) diverged_at_ = index;
     return has_parted;
 }
 

@@ -49,19 +49,19 @@ void Core::review_disk() {
         if (write.last > commit_) write.others_took = ticks_ - write.since;
     }
     const bool is_behind =
-        is_disk_late() && durable_ < writes_.front().last && writes_.front().last <= commit_ &&
+        is_disk_stalled() && durable_ < writes_.front().last && writes_.front().last <= commit_ &&
         ticks_ - writes_.front().since >= kTimesSlower * writes_.front().others_took;
     if (!is_behind || base::planted(base::Bug::kRaftLeadsAndHangs)) {
-        is_making_way_ = false;
-    } else if (!std::exchange(is_making_way_, true)) {
-        make_way();
+        is_yielding_leadership_ = false;
+    } else if (!std::exchange(is_yielding_leadership_, true)) {
+        yield_leadership();
     } else if (transfer_to_.is_zero()) {
         step_down();  // the target did not take over; the others elect a leader
     }
 }
 
 // To the voter that has most, since that one can take over soonest.
-void Core::make_way() {
+void Core::yield_leadership() {
     const auto heard = static_cast<std::uint64_t>(2 * options_.heartbeat_ticks);
     const std::pair<const NodeId, Progress>* best = nullptr;
     for (const auto& peer : progress_) {
@@ -85,7 +85,7 @@ void Core::check_quorum() {
 }
 
 // Peers come and go with the membership; what is known of those that stay is kept.
-void Core::follow_members() {
+void Core::sync_progress_with_members() {
     std::erase_if(progress_, [this](const auto& peer) { return !members().contains(peer.first); });
     const auto add = [this](const NodeId& id) {
         if (id == options_.self || progress_.contains(id)) return;
@@ -143,7 +143,7 @@ void Core::sent(const NodeId& to, Term term, LogIndex last) {
     }
 }
 
-void Core::tell_commit() {
+void Core::broadcast_commit() {
     if (role_ == Role::kLeader) heartbeat_to_all();
 }
 

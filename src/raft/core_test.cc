@@ -382,12 +382,12 @@ TEST(Core, WhoHasCommittedOtherEntriesDoesNotFollow) {
             append.set_previous_term(previous == 0 ? 0 : 2);
             append.set_commit(9);
             core.receive(message);
-            EXPECT_FALSE(core.parted_at()) << previous;  // its last entry may be any
+            EXPECT_FALSE(core.diverged_at()) << previous;  // its last entry may be any
             Entry& other = *append.add_entries();
             other.set_index(previous + 1);
             other.set_term(4);
             core.receive(message);
-            EXPECT_EQ(core.parted_at().has_value(), previous < 5) << previous;
+            EXPECT_EQ(core.diverged_at().has_value(), previous < 5) << previous;
             EXPECT_EQ(core.commit().value, previous < 5 ? 5U : 6U);
         }
     }

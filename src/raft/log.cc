@@ -8,7 +8,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/log.h"
-#include "raft/chains.h"
+#include "raft/log_hashes.h"
 #include "raft/lost_log.h"
 
 namespace hamster::raft {
@@ -16,13 +16,13 @@ namespace {
 
 // The log hash is field 5, fixed64, and always the last nine bytes of a record: one tag byte and
 // eight little-endian bytes. So it is checked on the stored bytes, whatever fields are added later.
-constexpr char kChainTag = (5 << 3) | 1;
-constexpr std::size_t kChainBytes = 9;
+constexpr char kLogHashTag = (5 << 3) | 1;
+constexpr std::size_t kLogHashBytes = 9;
 static_assert(proto::Entry::kChainFieldNumber == 5);
 
 constexpr std::uint64_t kRecoveryStride = 16'384;  // entries: several times what one read brings
 
-std::uint64_t chain_of(std::uint64_t previous, base::Bytes entry) {
+std::uint64_t log_hash_of(std::uint64_t previous, base::Bytes entry) {
     std::string bytes;
     bytes.reserve(sizeof(previous) + entry.size());
     std::array<std::byte, 8> head;
@@ -34,15 +34,15 @@ std::uint64_t chain_of(std::uint64_t previous, base::Bytes entry) {
 
 }  // namespace
 
-std::string encode_entry(proto::Entry& entry, std::uint64_t previous_chain) {
+std::string encode_entry(proto::Entry& entry, std::uint64_t previous_hash) {
     HAMSTER_ASSERT(entry.index() > 0 && entry.term() > 0, entry.index(), entry.term());
     entry.clear_chain();
     std::string record = entry.SerializeAsString();
-    const std::uint64_t chain = chain_of(previous_chain, base::as_bytes(record));
+    const std::uint64_t chain = log_hash_of(previous_hash, base::as_bytes(record));
     entry.set_chain(chain);
     std::array<std::byte, 8> raw;
     base::store_le64(raw.data(), chain);
-    record += kChainTag;
+    record += kLogHashTag;
     record += base::as_text(raw);
     return record;
 }
@@ -51,11 +51,11 @@ Result<proto::Entry> decode_entry(base::Bytes record, LogIndex index, const Tail
     const auto corrupt = [index](std::string_view what) {
         return fail(Code::kCorrupt, fmt::format("log entry {}: {}", index.value, what));
     };
-    if (record.size() < kChainBytes ||
-        record[record.size() - kChainBytes] != static_cast<std::byte>(kChainTag)) {
+    if (record.size() < kLogHashBytes ||
+        record[record.size() - kLogHashBytes] != static_cast<std::byte>(kLogHashTag)) {
         return corrupt("has no chain");
     }
-    const std::size_t body = record.size() - kChainBytes;
+    const std::size_t body = record.size() - kLogHashBytes;
     proto::Entry entry;
     if (!entry.ParseFromArray(record.data(), static_cast<int>(record.size()))) {
         return corrupt("does not parse");
@@ -71,7 +71,7 @@ Result<proto::Entry> decode_entry(base::Bytes record, LogIndex index, const Tail
         if (entry.term() < previous->term.value) {
             return corrupt("is of an earlier term than the one before it");
         }
-        if (entry.chain() != chain_of(previous->chain, record.first(body))) {
+        if (entry.chain() != log_hash_of(previous->chain, record.first(body))) {
             return corrupt("does not follow the one before it");
         }
     }
@@ -82,7 +82,7 @@ Log::Log(runtime::World* world, std::string dir, std::unique_ptr<wal::Wal> wal)
     : world_(world),
       vote_path_(dir + "/vote"),
       wal_(std::move(wal)),
-      chains_(std::make_shared<Chains>(&world->disk, std::move(dir), this)) {}
+      log_hashes_(std::make_shared<LogHashes>(&world->disk, std::move(dir), this)) {}
 
 runtime::Task<Result<std::unique_ptr<Log>>> Log::open(runtime::World* world, std::string dir,
                                                       wal::Options options, base::Metrics* metrics,
@@ -205,11 +205,11 @@ runtime::Task<Result<void>> Log::recover(std::optional<Tail> base) {
     auto read = co_await this->read({next}, {wal_->next()}, note);
     CO_TRY(read);
     tail_ = durable_;
-    co_await chains_->load();
+    co_await log_hashes_->load();
     co_return Result<void>{};
 }
 
-std::uint64_t Log::bytes_behind(LogIndex index) const {
+std::uint64_t Log::bytes_after(LogIndex index) const {
     return wal_->place_of(wal_->next()) - wal_->place_of(index.value + 1);
 }
 
@@ -373,13 +373,13 @@ runtime::Task<Result<void>> Log::check_follows(LogIndex index, std::uint64_t cha
 }
 
 runtime::Task<Result<void>> Log::drop_before(LogIndex index) {
-    co_await chains_->save_up_to(index);
+    co_await log_hashes_->save_up_to(index);
     co_return co_await wal_->drop_before(index.value);
 }
 
 runtime::Task<Result<void>> Log::drop_up_to(Tail base) {
     base_ = base;
-    co_await chains_->save_up_to(base.index);
+    co_await log_hashes_->save_up_to(base.index);
     co_return co_await wal_->drop_before(base.index.value + 1);
 }
 

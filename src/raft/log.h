@@ -35,12 +35,12 @@ struct Tail {
 
 // Returns the record of an entry: its protobuf bytes with the log hash as the last field. Sets
 // entry.chain.
-std::string encode_entry(proto::Entry& entry, std::uint64_t previous_chain);
+std::string encode_entry(proto::Entry& entry, std::uint64_t previous_hash);
 // Verifies against the entry before it; `previous` is null where that one is not known (the oldest
 // entry kept). kCorrupt.
 Result<proto::Entry> decode_entry(base::Bytes record, LogIndex index, const Tail* previous);
 
-class Chains;
+class LogHashes;
 
 class Log {
   public:
@@ -69,12 +69,12 @@ class Log {
     [[nodiscard]] LogIndex last_index() const { return {wal_->next() - 1}; }  // durable
     [[nodiscard]] Term last_term() const { return durable_.term; }
     // The size on disk of the entries after `index`, or of all entries if `index` was compacted.
-    [[nodiscard]] std::uint64_t bytes_behind(LogIndex index) const;
+    [[nodiscard]] std::uint64_t bytes_after(LogIndex index) const;
     [[nodiscard]] const Vote& vote() const { return vote_; }
     // A committed entry; perhaps the one before the first.
     [[nodiscard]] const std::optional<Tail>& base() const { return base_; }
-    // The log hashes, also of compacted entries: see raft/chains.h.
-    [[nodiscard]] Chains* chains() const { return chains_.get(); }
+    // The log hashes, also of compacted entries: see raft/log_hashes.h.
+    [[nodiscard]] LogHashes* chains() const { return log_hashes_.get(); }
 
     // For the only voter at its start: durably begins the next term, and votes for itself. No
     // append may be in flight. After an error the log must be opened again.
@@ -128,7 +128,7 @@ class Log {
     runtime::World* world_;
     std::string vote_path_;
     std::unique_ptr<wal::Wal> wal_;
-    std::shared_ptr<Chains> chains_;
+    std::shared_ptr<LogHashes> log_hashes_;
     Vote vote_;
     TermMap opened_terms_;
     std::optional<Tail> base_;

@@ -8,7 +8,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/hash.h"
-#include "raft/chains.h"
+#include "raft/log_hashes.h"
 #include "runtime/sim/simulator.h"
 
 namespace hamster::raft::log_test {
@@ -479,7 +479,7 @@ struct ChainScene : Scene {
         sim.run_on(machine, await_into(std::move(task), &out));
         return out;
     }
-    [[nodiscard]] Chains* chains() const { return log->chains(); }
+    [[nodiscard]] LogHashes* chains() const { return log->chains(); }
     [[nodiscard]] Tail tail(std::uint64_t index) const {
         return {{index}, {1}, entries.at(index - 1).chain()};
     }
@@ -542,7 +542,7 @@ TEST(LongLog, OfEntriesThatTheStoreHasOnlyTheTermsAreLookedUp) {
     EXPECT_TRUE(sim.run_on(machine, open_long_log(&machine.boot())));
 }
 
-TEST(Chains, OutlastTheirEntriesWhereverPowerFails) {
+TEST(LogHashes, OutlastTheirEntriesWhereverPowerFails) {
     bool has_crashed = true;
     for (std::uint64_t boundary = 1; has_crashed; ++boundary) {
         ChainScene s;
@@ -557,7 +557,7 @@ TEST(Chains, OutlastTheirEntriesWhereverPowerFails) {
     }
 }
 
-TEST(Chains, TakeNoSpaceWhenNoMemberIsBehind) {
+TEST(LogHashes, TakeNoSpaceWhenNoMemberIsBehind) {
     ChainScene s;
     s.compact();
     s.chains()->need_from({60});
@@ -566,7 +566,7 @@ TEST(Chains, TakeNoSpaceWhenNoMemberIsBehind) {
     EXPECT_TRUE(s.get(s.world->disk.list("raft/chains"))->empty());
 }
 
-TEST(Chains, ComeFromAnotherNodeAfterASnapshotOrDamage) {
+TEST(LogHashes, ComeFromAnotherNodeAfterASnapshotOrDamage) {
     ChainScene whole;
     whole.compact();
     ChainScene s;
@@ -580,7 +580,7 @@ TEST(Chains, ComeFromAnotherNodeAfterASnapshotOrDamage) {
     s.expect_all();
 }
 
-TEST(Chains, OfAnotherHistoryAreNeitherBelievedNorGiven) {
+TEST(LogHashes, OfAnotherHistoryAreNeitherBelievedNorGiven) {
     ChainScene other(11);
     ChainScene s;
     s.compact();
@@ -595,7 +595,7 @@ TEST(Chains, OfAnotherHistoryAreNeitherBelievedNorGiven) {
     EXPECT_EQ(s.get(s.chains()->at({7})), other.tail(7).chain);
 }
 
-TEST(Chains, GoldenFile) {
+TEST(LogHashes, GoldenFile) {
     ChainScene s;
     proto::ChainRun run;
     run.set_first(3);

@@ -5,7 +5,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/hash.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::raft {
 namespace {
@@ -71,7 +71,7 @@ Result<Vote> decode_vote(std::string_view content) {
 }
 
 runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::string path) {
-    auto content = co_await wal::read_file_patiently(disk, path, kMaxFileBytes);
+    auto content = co_await wal::read_file_with_retries(disk, path, kMaxFileBytes);
     if (!content && content.error().code == Code::kNotFound) {
         co_return std::nullopt;
     }

@@ -121,7 +121,7 @@ class Homes {
     const meta::View* view_;
     const ReconcileContext* context_;
     std::optional<std::uint16_t> partition_;  // whose places these are
-    meta::PartitionPlaces places_;
+    meta::PartitionDisks places_;
     bool is_laid_out_ = false;
     std::vector<base::DiskId> leaving_;
     MemberDisks members_;
@@ -150,7 +150,7 @@ jobs::Spec Collector::job() {
 
 jobs::Step Collector::step(jobs::Job* job) {
     pass_.begin(job);
-    co_await keep_time_going();
+    co_await advance_cluster_time();
     const auto level = context_->metadata->here().level();
     const bool is_listed = level && level->level() >= meta::kListsGarbageFrom;
     const bool is_between = context_->now() < walk_at_ && !context_->has_full_disk();
@@ -164,7 +164,7 @@ jobs::Step Collector::step(jobs::Job* job) {
 // so no grace period would end in an idle cluster. This proposes a command that changes nothing
 // else. It is also proposed periodically, because time before a restart counts for object locks
 // only as far as the log records it.
-Task<void> Collector::keep_time_going() {
+Task<void> Collector::advance_cluster_time() {
     const std::uint64_t now_ms = context_->metadata->stamp_now();
     const bool stands_still = std::exchange(round_ms_, now_ms) == now_ms;
     if (!stands_still && context_->now() - told_time_at_ < kTellTimeEvery) co_return;
@@ -274,12 +274,12 @@ Task<Result<void>> Collector::add_old(meta::View view, const TimeSlice* time_sli
 
 // Whether shards of its garbage may lie here. Before there is a layout they may in any partition.
 Result<bool> Collector::is_in(const meta::View& view, std::uint16_t partition) const {
-    TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
+    TRY_ASSIGN(const meta::PartitionDisks places, view.places(partition));
     const auto is_here = [this](const base::DiskId& disk) {
         return context_->node->is_local(disk);
     };
     return places.version == 0 || std::ranges::any_of(places.nodes, is_here) ||
-           std::ranges::any_of(places.sources, is_here, &meta::PartitionPlaces::Source::node);
+           std::ranges::any_of(places.sources, is_here, &meta::PartitionDisks::Source::node);
 }
 
 // Clients get half of the time, unless they wait for the space.
@@ -390,12 +390,12 @@ Task<Result<void>> Collector::remove_here(const std::vector<Due>* due, Left* lef
     std::vector<BlobId> blobs;
     blobs.reserve(due->size());
     for (const Due& garbage : *due) blobs.push_back(garbage.blob);
-    MayGo may_go = [this, left](const BlobId& blob) -> Result<bool> {
+    MayDelete may_delete = [this, left](const BlobId& blob) -> Result<bool> {
         if (!is_free(blob)) left->in_use.insert(blob);
         return !left->in_use.contains(blob);
     };
     CO_TRY_ASSIGN(const LocalRemoval removal,
-                  co_await remove_locally(context_, blobs, std::move(may_go)));
+                  co_await remove_locally(context_, blobs, std::move(may_delete)));
     if (removal.error) pass_.note_error(*removal.error);
     for (const BlobId& blob : blobs) {
         if (!is_free(blob) || removal.left.contains(blob)) left->in_use.insert(blob);
@@ -448,7 +448,7 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
     };
     CO_TRY_ASSIGN(const Blobs garbage, co_await kv::read(&context_->control->pool, find_garbage));
     Blobs refused;
-    MayGo may_go = [this, &garbage, &refused](const BlobId& blob) -> Result<bool> {
+    MayDelete may_delete = [this, &garbage, &refused](const BlobId& blob) -> Result<bool> {
         const bool is_garbage = garbage.contains(blob);
         if (is_garbage && !context_->is_read(blob)) return true;
         if (refused.insert(blob).second && !is_garbage) {
@@ -456,7 +456,7 @@ Task<Result<std::string>> Collector::serve_remove(std::string payload) {
         }
         return false;
     };
-    const auto removed = co_await remove_locally(context_, blobs, std::move(may_go));
+    const auto removed = co_await remove_locally(context_, blobs, std::move(may_delete));
     counters_.refused.add(refused.size());
     CO_TRY(removed);
     std::vector<BlobId> stay;

@@ -37,7 +37,7 @@ class Collector {
     };
     using Blobs = std::set<base::BlobId>;
     jobs::Step step(jobs::Job* job);
-    runtime::Task<void> keep_time_going();
+    runtime::Task<void> advance_cluster_time();
     [[nodiscard]] bool hurries() const;
     [[nodiscard]] std::uint64_t rest_after(const TimeSlice& page, bool has_found) const;
     // Scans all garbage of the cluster.

@@ -1,7 +1,7 @@
 // What goes, and what must not: garbage, orphans and extra shards on several nodes.
 #include <gtest/gtest.h>
 
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "reconcile/testing/reconcile_scene.h"
 
 namespace hamster::reconcile {
@@ -460,7 +460,7 @@ TEST(Collect, OrphansGoFromAllNodes) {
                     orphans);
 }
 
-jobs::Outlet* outlet_of_copy = nullptr;
+jobs::EgressGate* egress_gate_of_copy = nullptr;
 
 Task<void> orphans_of_a_copy(SimCluster* cluster) {
     co_await cluster->lay(2, 1, {1, 2, 3});
@@ -472,16 +472,16 @@ Task<void> orphans_of_a_copy(SimCluster* cluster) {
     co_await collect_all(cluster, kGraceMs);
     EXPECT_EQ(cluster->shards(), 3U);
     EXPECT_EQ(reconciler.held_back().size(), 1U);
-    outlet_of_copy->open();
+    egress_gate_of_copy->open();
     EXPECT_TRUE(reconciler.held_back().empty());
     co_await reconcile_all(cluster);
     EXPECT_EQ(cluster->shards(), 0U);
 }
 TEST(Collect, ACopyKeepsOrphansUntilItsMoveIsConfirmed) {
-    jobs::Outlet outlet;
-    outlet_of_copy = &outlet;
-    run_reconciling({.nodes = 3, .seed = 7, .outlet = &outlet}, orphans_of_a_copy);
-    outlet_of_copy = nullptr;
+    jobs::EgressGate egress_gate;
+    egress_gate_of_copy = &egress_gate;
+    run_reconciling({.nodes = 3, .seed = 7, .egress_gate = &egress_gate}, orphans_of_a_copy);
+    egress_gate_of_copy = nullptr;
 }
 
 // Metadata that takes seconds to confirm a read, as while nobody leads.

@@ -98,7 +98,7 @@ TEST(SealedBody, FollowsItsMasterKey) { on_encrypting_node(rotate); }
 Task<void> drop_unused_master(SimNode* node) {
     auto prepared = co_await node->ring->prepare(node->group->here());
     EXPECT_TRUE(prepared.has_value());
-    const auto seal = node->ring->seal(keys::Sealer{}, crypto::Key256());
+    const auto seal = node->ring->seal(keys::SealingKey{}, crypto::Key256());
     auto rotated = co_await node->ring->rotate("");
     EXPECT_TRUE(rotated.has_value());
     EXPECT_TRUE(node->ring->open(node->group->here(), seal.value(), nullptr));

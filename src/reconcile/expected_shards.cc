@@ -9,16 +9,16 @@ namespace {
 using base::DiskId;
 using base::NodeId;
 using base::Slot;
-using meta::PartitionPlaces;
+using meta::PartitionDisks;
 
 constexpr Slot kFirstSlot{0};
 
-bool has_source(const PartitionPlaces& places, Slot slot) {
+bool has_source(const PartitionDisks& places, Slot slot) {
     return std::ranges::any_of(places.sources,
                                [slot](const auto& source) { return source.slot == slot; });
 }
 
-std::uint32_t slots_of(const proto::Blob& blob, const PartitionPlaces& places) {
+std::uint32_t slots_of(const proto::Blob& blob, const PartitionDisks& places) {
     return std::min<std::uint32_t>(meta::width_of(blob),
                                    static_cast<std::uint32_t>(places.nodes.size()));
 }
@@ -31,7 +31,7 @@ DiskId holder_of(const proto::Blob& blob, const NodeId& founder) {
 }
 
 std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blob,
-                                                          const PartitionPlaces& places,
+                                                          const PartitionDisks& places,
                                                           const DiskId& self,
                                                           const NodeId& founder) {
     if (blob.placed()) return expected_shard(blob, places, self, founder);
@@ -39,7 +39,7 @@ std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blo
     return ExpectedShard{kFirstSlot, false, false};
 }
 
-std::optional<ExpectedShard> expected_shard(const proto::Blob& blob, const PartitionPlaces& places,
+std::optional<ExpectedShard> expected_shard(const proto::Blob& blob, const PartitionDisks& places,
                                             const DiskId& self, const NodeId& founder) {
     const std::uint32_t slots = blob.placed() ? slots_of(blob, places) : 1;
     for (std::uint32_t i = 0; i < slots; ++i) {
@@ -53,7 +53,7 @@ std::optional<ExpectedShard> expected_shard(const proto::Blob& blob, const Parti
 }
 
 bool is_needed_at(const DiskId& disk, Slot slot, const proto::Blob& blob,
-                  const PartitionPlaces& places, const NodeId& founder) {
+                  const PartitionDisks& places, const NodeId& founder) {
     if (slot.value >= meta::width_of(blob)) return false;
     if (!blob.placed() && slot == kFirstSlot && holder_of(blob, founder) == disk) return true;
     if (slot.value >= places.nodes.size()) return true;  // rows that contradict each other
@@ -63,7 +63,7 @@ bool is_needed_at(const DiskId& disk, Slot slot, const proto::Blob& blob,
     });
 }
 
-std::vector<DiskId> homes_of(const proto::Blob& blob, const PartitionPlaces& places,
+std::vector<DiskId> homes_of(const proto::Blob& blob, const PartitionDisks& places,
                              const NodeId& founder) {
     std::vector<DiskId> homes;
     const auto add = [&homes](const DiskId& disk) {
@@ -79,7 +79,7 @@ std::vector<DiskId> homes_of(const proto::Blob& blob, const PartitionPlaces& pla
 }
 
 Result<objects::BlobPlace> place_of(const base::BlobId& id, const proto::Blob& blob,
-                                    const PartitionPlaces& places, const NodeId& founder) {
+                                    const PartitionDisks& places, const NodeId& founder) {
     objects::BlobPlace place;
     place.blob = id;
     TRY_ASSIGN(place.shape, objects::shape_of(blob));

@@ -27,13 +27,13 @@ struct ExpectedShard {
 
 // Nullopt: no slot of the blob is this disk's. `places` is of the blob's partition.
 std::optional<ExpectedShard> expected_shard(const proto::Blob& blob,
-                                            const meta::PartitionPlaces& places,
+                                            const meta::PartitionDisks& places,
                                             const base::DiskId& self, const base::NodeId& founder);
 
 // The same until there is a first layout (version 0): a body is on the disk that took it in, and
 // nobody fetches it from there.
 std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blob,
-                                                          const meta::PartitionPlaces& places,
+                                                          const meta::PartitionDisks& places,
                                                           const base::DiskId& self,
                                                           const base::NodeId& founder);
 
@@ -43,16 +43,16 @@ base::DiskId holder_of(const proto::Blob& blob, const base::NodeId& founder);
 
 // Whether a disk must keep a shard that it has, because readers may request it there.
 bool is_needed_at(const base::DiskId& disk, base::Slot slot, const proto::Blob& blob,
-                  const meta::PartitionPlaces& places, const base::NodeId& founder);
+                  const meta::PartitionDisks& places, const base::NodeId& founder);
 
 // Returns each disk that may have a shard of the blob, even if it is garbage. The order is that in
 // which their nodes are responsible for deleting it.
-std::vector<base::DiskId> homes_of(const proto::Blob& blob, const meta::PartitionPlaces& places,
+std::vector<base::DiskId> homes_of(const proto::Blob& blob, const meta::PartitionDisks& places,
                                    const base::NodeId& founder);
 
 // Returns the blob's shape and shard locations, for repair. kCorrupt: the row's shape is invalid.
 Result<objects::BlobPlace> place_of(const base::BlobId& id, const proto::Blob& blob,
-                                    const meta::PartitionPlaces& places,
+                                    const meta::PartitionDisks& places,
                                     const base::NodeId& founder);
 
 }  // namespace hamster::reconcile

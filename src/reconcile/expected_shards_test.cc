@@ -7,7 +7,7 @@ namespace {
 
 using base::DiskId;
 using base::Slot;
-using meta::PartitionPlaces;
+using meta::PartitionDisks;
 
 DiskId disk(int n) {
     DiskId id;
@@ -34,7 +34,7 @@ proto::Blob unplaced(const DiskId& holder) {
 }
 
 // Slot 1 moved from node 5 to node 2.
-const PartitionPlaces kPlaces{7, {disk(1), disk(2), disk(3)}, {{Slot{1}, disk(5)}}};
+const PartitionDisks kPlaces{7, {disk(1), disk(2), disk(3)}, {{Slot{1}, disk(5)}}};
 
 TEST(ExpectedShard, IsOfTheSlotsNodeOnly) {
     const auto of = [](const proto::Blob& blob, int n) {
@@ -59,7 +59,7 @@ TEST(ExpectedShard, OfABlobFromBeforeIsTheFirstSlots) {
 }
 
 TEST(ExpectedShard, WithoutALayoutItIsTheHolders) {
-    const PartitionPlaces first{0, {disk(1)}, {}};
+    const PartitionDisks first{0, {disk(1)}, {}};
     const auto of = [&first](const proto::Blob& blob, int n) {
         return expected_shard_before_layout(blob, first, disk(n), kFounder);
     };
@@ -98,7 +98,7 @@ TEST(ExpectedShard, EveryHomeOnce) {
     EXPECT_EQ(homes_of(placed(1, 0), kPlaces, kFounder), (std::vector{disk(1)}));
     EXPECT_EQ(homes_of(unplaced(disk(6)), kPlaces, kFounder), (std::vector{disk(6), disk(1)}));
     EXPECT_EQ(homes_of(unplaced(disk(1)), kPlaces, kFounder), (std::vector{disk(1)}));
-    const PartitionPlaces swapped{8, {disk(1), disk(2)}, {{Slot{0}, disk(2)}, {Slot{1}, disk(1)}}};
+    const PartitionDisks swapped{8, {disk(1), disk(2)}, {{Slot{0}, disk(2)}, {Slot{1}, disk(1)}}};
     EXPECT_EQ(homes_of(placed(1, 1), swapped, kFounder), (std::vector{disk(1), disk(2)}));
 }
 

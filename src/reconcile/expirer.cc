@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "meta/schema/lifecycle.h"
 #include "proto/cluster.pb.h"
 
@@ -62,7 +62,8 @@ jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended,
                        int* finished_recoveries, jobs::Job* job) {
     CO_TRY_ASSIGN(const bool is_due, is_expiry_due(*context));
     if (!is_due) co_return jobs::Next::idle();
-    if (jobs::is_shut(context->options->outlet)) co_return jobs::waits_for_outlet();
+    if (jobs::is_egress_closed(context->options->egress_gate))
+        co_return jobs::waits_for_egress_gate();
     // Two nodes may think so for a moment, which does no harm.
     CO_TRY_ASSIGN(const bool is_mine, context->is_first_up(context->metadata->here()));
     if (!is_mine) co_return jobs::Next::idle();
@@ -81,7 +82,8 @@ jobs::Step expire_some(const ReconcileContext* context, base::Counter* ended,
 }  // namespace
 
 bool is_expiry_held_back(const ReconcileContext& context) {
-    return jobs::is_shut(context.options->outlet) && is_expiry_due(context).value_or(true);
+    return jobs::is_egress_closed(context.options->egress_gate) &&
+           is_expiry_due(context).value_or(true);
 }
 
 jobs::Spec expiry_job(const ReconcileContext* context, base::Metrics* metrics) {

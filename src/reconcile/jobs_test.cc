@@ -62,7 +62,7 @@ Task<void> moves_then_repair(SimCluster* cluster) {
             EXPECT_EQ(any.state, State::kIdle) << any.name;
         }
         co_await empty_disk(node);
-        reconciler_of(node).doubt_all();
+        reconciler_of(node).mark_all_unverified();
     }
 }
 TEST(JobStatus, RepairAndMovesAreApart) { run_scene({.nodes = 3}, moves_then_repair, paced()); }

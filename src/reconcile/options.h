@@ -9,7 +9,7 @@
 #include "runtime/world.h"
 
 namespace hamster::jobs {
-class Outlet;
+class EgressGate;
 }
 namespace hamster::meta {
 class BlobCensus;
@@ -31,7 +31,7 @@ struct Options {
     std::function<bool()> has_second_history{};
     // The egress gate. While it is closed the store is a copy: no orphan is deleted and nothing
     // expires.
-    const jobs::Outlet* outlet = nullptr;
+    const jobs::EgressGate* egress_gate = nullptr;
     std::uint64_t reconcile_interval_ms = 5'000;
     runtime::Micros time_slice{2000};  // see time_slice.h; 0: pages are as short as they can be
     std::uint64_t orphan_scan_interval_ms = 600'000;

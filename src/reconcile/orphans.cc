@@ -31,7 +31,7 @@
 #include "base/log.h"
 #include "base/partitions.h"
 #include "base/planted.h"
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "kv/cold_reads.h"
 #include "meta/schema/limits.h"
 #include "meta/view/blob_walk.h"
@@ -104,12 +104,12 @@ Backlog OrphanScan::extra() const {
 
 bool OrphanScan::keeps_orphans() const {
     const Options& options = *context_->options;
-    return jobs::is_shut(options.outlet) ||
+    return jobs::is_egress_closed(options.egress_gate) ||
            (options.has_second_history && options.has_second_history());
 }
 
 bool OrphanScan::is_held_back() const {
-    return jobs::is_shut(context_->options->outlet) &&
+    return jobs::is_egress_closed(context_->options->egress_gate) &&
            std::ranges::any_of(unneeded_,
                                [](const auto& one) { return one.second.has_old_orphans; });
 }
@@ -136,7 +136,7 @@ jobs::Step OrphanScan::step(jobs::Job* job) {
             ended_ = context_->now();
         }
     }
-    if (is_held_back()) co_return jobs::waits_for_outlet();
+    if (is_held_back()) co_return jobs::waits_for_egress_gate();
     if (extra().blobs == 0) co_return jobs::Next::idle();
     co_return jobs::Next::waits_for("its next scan, to remove shards that have moved away");
 }
@@ -194,7 +194,7 @@ Task<Result<void>> OrphanScan::look_at(std::uint16_t partition, Scan* scan) {
     co_return Result<void>{};
 }
 
-Task<bool> OrphanScan::is_to_be_read(std::uint16_t partition, const meta::PartitionPlaces* places,
+Task<bool> OrphanScan::is_to_be_read(std::uint16_t partition, const meta::PartitionDisks* places,
                                      const Scan* scan) {
     const base::DiskId& self = context_->disk->id;
     const bool gives = hands_over(*places, self);
@@ -414,7 +414,7 @@ Task<Result<void>> OrphanScan::hold_back_needed(std::vector<Suspect>* suspects) 
         if (!goes_on) co_return fail(Code::kUnavailable, "the scan ends");
     }
     const auto can_go =
-        co_await dispensable_of(context_, &pacer_, std::move(view), std::move(extra), wanted);
+        co_await safe_to_delete(context_, &pacer_, std::move(view), std::move(extra), wanted);
     context_->sharing->twin_reading.release(1);
     CO_TRY(can_go);
     std::erase_if(*suspects, [&](const Suspect& one) {

@@ -94,7 +94,7 @@ class OrphanScan {
     runtime::Task<Result<void>> run(Scan* scan);
     runtime::Task<Result<void>> rest(Scan* scan);
     runtime::Task<Result<void>> look_at(std::uint16_t partition, Scan* scan);
-    runtime::Task<bool> is_to_be_read(std::uint16_t partition, const meta::PartitionPlaces* places,
+    runtime::Task<bool> is_to_be_read(std::uint16_t partition, const meta::PartitionDisks* places,
                                       const Scan* scan);
     runtime::Task<Result<Listing>> list(std::uint16_t partition, Scan* scan);
     // These two on any thread. `listed`: of one partition, in order.
@@ -123,7 +123,7 @@ class OrphanScan {
     std::pair<std::uint64_t, std::uint64_t> seen_layout_;
     std::vector<std::uint64_t> seen_rows_ = std::vector<std::uint64_t>(base::partitions());
     const std::uint64_t started_ms_ = context_->control->clock.unix_ms();
-    OwedReads read_anyway_{context_->control->clock.unix_ms()};
+    PendingReads read_anyway_{context_->control->clock.unix_ms()};
     bool is_making_space_ = false;  // the disk was full, and there have been extra shards since
     std::optional<runtime::Time> ended_;  // the last scan of all
     std::uint64_t took_ms_ = 0;

@@ -37,14 +37,14 @@ Pacer::Pacer(const ReconcileContext* context, Work work, Pass* pass, base::Metri
 runtime::Task<void> Pacer::take(std::uint64_t bytes, std::uint64_t bytes_per_s,
                                 IsHeldBack is_held_back) {
     HAMSTER_ASSERT(bytes_per_s > 0);
-    if (pass_ != nullptr) pass_->note_look();
+    if (pass_ != nullptr) pass_->note_scanned();
     if (is_held_back && is_held_back()) {
         auto held = hold_back(bytes, bytes_per_s, std::move(is_held_back));
         co_await std::move(held);
     }
     const std::uint64_t share = yields_ && context_->is_busy() ? kBusyShare : 1;
     pace_.set_rate(std::max<std::uint64_t>(1, bytes_per_s / share));
-    const jobs::Pace::Pause pause = [this](runtime::Micros span) {
+    const jobs::RateLimiter::Pause pause = [this](runtime::Micros span) {
         return context_->pause(whole_ms(span));
     };
     co_await pace_.take(bytes, pause);
@@ -56,10 +56,10 @@ runtime::Task<void> Pacer::hold_back(std::uint64_t bytes, std::uint64_t bytes_pe
     held_back_.add();
     if (++held_ == 1 && pass_ != nullptr) pass_->note_held_back(true);
     co_await held_turn_.acquire(1);
-    const jobs::Pace::Pause pause = [this, &is_held_back](runtime::Micros span) {
+    const jobs::RateLimiter::Pause pause = [this, &is_held_back](runtime::Micros span) {
         return pause_if_held(context_, is_held_back(), span);
     };
-    jobs::Pace slow(&context_->control->clock);
+    jobs::RateLimiter slow(&context_->control->clock);
     slow.set_rate(std::max<std::uint64_t>(1, bytes_per_s / kOverloadShare));
     co_await slow.take(std::max(bytes, kLeastStep), pause);
     co_await slow.take(0, pause);  // until those have had their time

@@ -8,7 +8,7 @@
 #include <functional>
 
 #include "base/metrics.h"
-#include "jobs/pace.h"
+#include "jobs/rate_limiter.h"
 #include "reconcile/context.h"
 #include "reconcile/pass.h"
 #include "runtime/sync.h"
@@ -47,7 +47,7 @@ class Pacer {
     const ReconcileContext* context_;
     const bool yields_;
     Pass* pass_;
-    jobs::Pace pace_;
+    jobs::RateLimiter pace_;
     std::size_t held_ = 0;  // steps
     runtime::Semaphore held_turn_{1};
     base::Counter& held_back_;

@@ -22,10 +22,10 @@ void Pass::begin(jobs::Job* job) {
 
 void Pass::note_work() {
     has_worked_ = true;
-    note_look();
+    note_scanned();
 }
 
-void Pass::note_look(std::optional<jobs::Progress> progress) {
+void Pass::note_scanned(std::optional<jobs::Progress> progress) {
     is_long_ = context_->now() - begun_ >= kLongPass;
     const bool counts = has_worked_ || (is_long_ && long_passes_in_vain_ < kMostPassesInVain) ||
                         job_->status().state == jobs::State::kRunning;
@@ -36,7 +36,7 @@ void Pass::note_look(std::optional<jobs::Progress> progress) {
 }
 
 void Pass::note_partition(std::uint16_t partition) {
-    note_look(jobs::Progress{partition, base::partitions(), "partitions"});
+    note_scanned(jobs::Progress{partition, base::partitions(), "partitions"});
 }
 
 void Pass::note_held_back(bool is_held_back) {

@@ -24,7 +24,7 @@ class Pass {
     void begin(jobs::Job* job);
     void note_work();
     // Reports that the pass has scanned more.
-    void note_look(std::optional<jobs::Progress> progress = {});
+    void note_scanned(std::optional<jobs::Progress> progress = {});
     void note_partition(std::uint16_t partition);
     void note_wait(const char* what) { job_->wait_for(what); }
     // Whether overload holds some of its tasks back.

@@ -78,7 +78,7 @@ void Reconciler::add_disk(objects::LocalDiskPtr disk) {
     const base::DiskId id = disk->id;
     if (urgent_ == nullptr || jobs_.is_ending() || disks_.find(id) != nullptr) return;
     const auto work = std::make_shared<DiskWork>(&shared_, std::move(disk), findings_on(id));
-    if (has_doubted_) work->walker.doubt_all();
+    if (has_doubted_) work->walker.mark_all_unverified();
     if (is_scrub_asked_) work->scrubber.begin_now();
     ++disks_since_scrub_;
     disks_.add(work);
@@ -87,7 +87,7 @@ void Reconciler::add_disk(objects::LocalDiskPtr disk) {
     work->orphans_job = work->start(work->orphans.job());
     work->compaction_job = work->start(compaction_job(&work->context, shared_.metrics));
     work->scrub_job = work->start(work->scrubber.job());
-    work->start(work->stocktaking.job());
+    work->start(work->damage_inventory.job());
 }
 
 Task<void> Reconciler::remove_disk(base::DiskId disk) {
@@ -147,15 +147,16 @@ std::uint64_t Reconciler::scrub_now() {
     return scrub_passes_ + 1;
 }
 
-void Reconciler::doubt_all() {
+void Reconciler::mark_all_unverified() {
     has_doubted_ = true;
-    for (const DiskWorkPtr& disk : disks_.all()) disk->walker.doubt_all();
+    for (const DiskWorkPtr& disk : disks_.all()) disk->walker.mark_all_unverified();
 }
 
-bool Reconciler::doubts_all() const {
+bool Reconciler::is_all_unverified() const {
     const std::vector<DiskWorkPtr> disks = disks_.all();
     if (disks.empty()) return has_doubted_;
-    return std::ranges::any_of(disks, [](const auto& disk) { return disk->walker.doubts_all(); });
+    return std::ranges::any_of(disks,
+                               [](const auto& disk) { return disk->walker.is_all_unverified(); });
 }
 
 std::vector<std::string> Reconciler::held_back() const {
@@ -206,7 +207,7 @@ Task<Result<void>> Reconciler::pull(base::DiskId disk, objects::BlobPlace blob, 
 }
 
 Task<Result<std::string>> Reconciler::serve_pull(std::string payload) {
-    CO_TRY_ASSIGN(objects::PullOrder order, objects::decode_pull(payload));
+    CO_TRY_ASSIGN(objects::PullRequest order, objects::decode_pull(payload));
     CO_TRY(co_await pull(order.disk, std::move(order.blob), order.slot));
     co_return std::string();
 }
@@ -215,10 +216,11 @@ void Reconciler::note_suspect(const base::DiskId& disk, const shards::ShardId& s
     if (const DiskWorkPtr work = work_on(disk)) work->walker.note_suspect(shard);
 }
 
-objects::Holding Reconciler::holding_of(const base::DiskId& disk, const shards::ShardId& shard,
-                                        objects::Holding found) const {
+objects::ShardState Reconciler::shard_state_of(const base::DiskId& disk,
+                                               const shards::ShardId& shard,
+                                               objects::ShardState found) const {
     const DiskWorkPtr work = work_on(disk);
-    return work ? work->walker.holding_of(shard, found) : objects::Holding::kUnknown;
+    return work ? work->walker.shard_state_of(shard, found) : objects::ShardState::kUnknown;
 }
 
 proto::ShardGaps Reconciler::gaps_of(const base::DiskId& disk) const {

@@ -70,9 +70,9 @@ class Reconciler : public objects::Repair {
     [[nodiscard]] ReconcileReport report_of(const base::DiskId& disk);
     [[nodiscard]] proto::ShardGaps gaps_of(const base::DiskId& disk) const;
     [[nodiscard]] proto::ShardGaps gaps() const { return gaps_of(context_.node->disks.first()); }
-    // See Walker::doubt_all(). It also applies to disks that are added later.
-    void doubt_all();
-    [[nodiscard]] bool doubts_all() const;
+    // See Walker::mark_all_unverified(). It also applies to disks that are added later.
+    void mark_all_unverified();
+    [[nodiscard]] bool is_all_unverified() const;
     // Describes the deletions that are paused because the store is a copy.
     [[nodiscard]] std::vector<std::string> held_back() const;
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
@@ -87,9 +87,9 @@ class Reconciler : public objects::Repair {
         return collector_.serve_remove(std::move(payload));
     }
     void note_suspect(const base::DiskId& disk, const shards::ShardId& shard) override;
-    [[nodiscard]] objects::Holding holding_of(const base::DiskId& disk,
-                                              const shards::ShardId& shard,
-                                              objects::Holding found) const override;
+    [[nodiscard]] objects::ShardState shard_state_of(const base::DiskId& disk,
+                                                     const shards::ShardId& shard,
+                                                     objects::ShardState found) const override;
 
   private:
     runtime::Task<void> round();
@@ -106,7 +106,7 @@ class Reconciler : public objects::Repair {
     Resealer resealer_;
     ParityCheck parity_;
     DiskWork::Shared shared_;
-    DisksAtWork disks_;
+    ActiveDisks disks_;
     RepairJobs repair_{&context_, &disks_, &shared_.walkers, [this] { (void)report(); }};
     RiskSurvey risk_survey_{&context_};
     Losses losses_{&context_};

@@ -68,7 +68,7 @@ class WatchedSource final : public objects::BodySource {
   public:
     WatchedSource(objects::BodySource* source, Pass* pass) : source_(source), pass_(pass) {}
     Task<Result<std::size_t>> read(base::MutableBytes out) override {
-        pass_->note_look();
+        pass_->note_scanned();
         return source_->read(out);
     }
 
@@ -107,7 +107,7 @@ jobs::Step Reencoder::step(jobs::Job* job) {
     CO_TRY_ASSIGN(const proto::Layout layout, context_->metadata->here().layout());
     is_widening_ = !layout.has_reencode();
     if (is_widening_) {
-        co_await bookmark_.remove();
+        co_await resume_point_.remove();
         co_await resolve_contradictions();
         CO_TRY_ASSIGN(auto widened, co_await widen(layout));
         co_return pass_.end(std::move(widened));
@@ -130,7 +130,7 @@ jobs::Step Reencoder::reencode_all(proto::Layout layout) {
     space_.forget_refused();
     const std::size_t disks_up = context_->count_disks().up;
     at_once_ = {};
-    const std::uint64_t place = co_await bookmark_.open(layout.reencode().SerializeAsString());
+    const std::uint64_t place = co_await resume_point_.open(layout.reencode().SerializeAsString());
     const auto first = static_cast<std::uint16_t>(place % base::partitions());
     const Cursor ranges[] = {{first, base::partitions()}, {0, first}};
     for (const Cursor& range : ranges) {
@@ -146,7 +146,7 @@ jobs::Step Reencoder::reencode_all(proto::Layout layout) {
         }
         pass_.note_error(no_room_to_encrypt());
     }
-    if (!pass_.has_failed()) bookmark_.move_to(0);
+    if (!pass_.has_failed()) resume_point_.move_to(0);
     co_return pass_.end(
         jobs::Next::waits_for("the other nodes: this one has stored its objects anew"));
 }
@@ -159,7 +159,7 @@ Task<Result<bool>> Reencoder::reencode_range(Cursor cursor, proto::Reencode want
         CO_TRY_ASSIGN(const proto::Layout layout, viewed.layout());
         if (layout.reencode().SerializeAsString() != wanted.SerializeAsString()) co_return false;
         auto found = co_await next(viewed, wanted, &cursor);
-        if (!found) bookmark_.move_to(cursor.partition + 1U);
+        if (!found) resume_point_.move_to(cursor.partition + 1U);
         CO_TRY(found);
         bool goes_on = co_await reencode_page(std::move(*found), wanted);
         if (goes_on) goes_on = co_await context_->pause(kPageGapMs);
@@ -196,14 +196,14 @@ Task<bool> Reencoder::reencode_page(std::vector<meta::BlobEntry> blobs, proto::R
             if (is_widening_) {
                 narrowed_after_ = last;
             } else {
-                bookmark_.move_to(partition + 1U);
+                resume_point_.move_to(partition + 1U);
             }
             co_return false;
         }
         pass_.note_partition(partition);
         if (is_widening_ || !pass_.has_worked()) continue;
-        bookmark_.move_to(partition);
-        co_await bookmark_.save();
+        resume_point_.move_to(partition);
+        co_await resume_point_.save();
     }
     co_return true;
 }
@@ -228,7 +228,7 @@ bool Reencoder::take_room_to_encrypt(const proto::Blob& blob, const proto::Reenc
 }
 
 // Only members do anything, those that are leaving as the last ones.
-Result<bool> Reencoder::is_mine(MemberDisks* members, const meta::PartitionPlaces& places) const {
+Result<bool> Reencoder::is_mine(MemberDisks* members, const meta::PartitionDisks& places) const {
     for (const bool is_leaving : {false, true}) {
         for (const base::DiskId& id : places.nodes) {
             TRY_ASSIGN(const MemberDisk disk, members->of(id));
@@ -324,7 +324,7 @@ Task<bool> Reencoder::try_one(meta::BlobEntry entry, proto::Reencode wanted) {
     if (!due) note_failure(entry.id, due.error());
     if (!due || !*due) co_return due.has_value();
     entry.blob = std::move(**due);
-    const keys::Sealer own;  // the cluster's own key
+    const keys::SealingKey own;  // the cluster's own key
     const bool encrypts = wanted.encrypts() && !entry.blob.has_seal();
     Copy copied = co_await copy(&entry, encrypts ? &own : nullptr);
     if (!copied.stored) {
@@ -357,31 +357,32 @@ Task<Result<void>> Reencoder::replace_by(objects::StoredBody body, const meta::B
 }
 
 // One shard may be wrong. Parity is read only for data that is left out.
-Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry, const keys::Sealer* sealer) {
+Task<Reencoder::Copy> Reencoder::copy(const meta::BlobEntry* entry,
+                                      const keys::SealingKey* sealing_key) {
     const proto::Blob& old = entry->blob;
     const std::uint32_t read = old.k() == 1 ? old.k() + old.m() : old.k();
     // The reader of frames meets a wrong byte before the hash does.
     const auto may_have_wrong_shard = [&](const Copy& made) {
-        return made.has_other_hash || (is_to_be_unpacked(old, sealer != nullptr) && !made.stored &&
-                                       made.stored.error().code == Code::kCorrupt);
+        return made.has_other_hash || (is_to_be_unpacked(old, sealing_key != nullptr) &&
+                                       !made.stored && made.stored.error().code == Code::kCorrupt);
     };
-    Copy copied = co_await copy_without(entry, 0, sealer);
+    Copy copied = co_await copy_without(entry, 0, sealing_key);
     for (std::uint32_t slot = 0; slot < read && may_have_wrong_shard(copied) && old.m() > 0;
          ++slot) {
-        copied = co_await copy_without(entry, 1ULL << slot, sealer);
+        copied = co_await copy_without(entry, 1ULL << slot, sealing_key);
     }
     if (copied.has_other_hash && hopeless_.size() < kMaxUnreadable) hopeless_.insert(entry->id);
     co_return copied;
 }
 
 Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
-                                              const keys::Sealer* sealer) {
+                                              const keys::SealingKey* sealing_key) {
     // The new blob may come to lie on any node. One without parity is urgent.
     const Pacer::IsHeldBack is_held_back = [this, has_parity = entry->blob.m() > 0] {
         return has_parity && context_->overload().is_anywhere();
     };
-    const bool unpacks = is_to_be_unpacked(entry->blob, sealer != nullptr);
-    const std::uint64_t size = bytes_to_copy(entry->blob, sealer != nullptr);
+    const bool unpacks = is_to_be_unpacked(entry->blob, sealing_key != nullptr);
+    const std::uint64_t size = bytes_to_copy(entry->blob, sealing_key != nullptr);
     co_await pacer_.take(size, context_->options->repair_bytes_per_s, is_held_back);
     meta::BlobEntry old = *entry;
     old.blob.set_missing(old.blob.missing() | slots);
@@ -396,20 +397,20 @@ Task<Reencoder::Copy> Reencoder::copy_without(const meta::BlobEntry* entry, std:
     WatchedSource source(&body, &pass_);
     HashedSource hashed(&source);  // what is encrypted is stored under another hash
     objects::BodySource* const from =
-        sealer == nullptr ? static_cast<objects::BodySource*>(&source) : &hashed;
+        sealing_key == nullptr ? static_cast<objects::BodySource*>(&source) : &hashed;
     // A narrower blob would be thrown away, in every round anew.
-    auto stored =
-        co_await context_->data_path->writer().store(from, size, sealer, objects::Width::kOfLayout);
-    objects::Likeness likeness = objects::Likeness::kSame;
+    auto stored = co_await context_->data_path->writer().store(from, size, sealing_key,
+                                                               objects::Width::kOfLayout);
+    objects::HashMatch hash_match = objects::HashMatch::kSame;
     if (stored) {
         const std::uint64_t hash =
-            sealer == nullptr ? stored->blob->geometry().hash() : hashed.take_hash();
-        likeness = unpacks ? objects::compare_plain(hash, entry->blob)
-                           : objects::compare(hash, entry->blob);
+            sealing_key == nullptr ? stored->blob->geometry().hash() : hashed.take_hash();
+        hash_match = unpacks ? objects::compare_plain(hash, entry->blob)
+                             : objects::compare(hash, entry->blob);
     }
-    if (likeness != objects::Likeness::kSame) {
+    if (hash_match != objects::HashMatch::kSame) {
         co_await context_->data_path->discard(std::move(*stored));
-        const bool is_other = likeness == objects::Likeness::kOther;
+        const bool is_other = hash_match == objects::HashMatch::kOther;
         Error error = is_other ? Error{Code::kCorrupt, "it reads as another body than was stored"}
                                : Error{Code::kUnavailable, "the level has just risen"};
         co_return Copy{std::unexpected(std::move(error)), is_other, is_other};

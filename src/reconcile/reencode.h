@@ -2,7 +2,7 @@
 // old blob in the metadata. It does so for all blobs on `hamster optimize`, and automatically for
 // blobs without parity and for those written with fewer shards while disks were down ("narrowed").
 // It also encrypts unencrypted blobs on request, leaving free space for clients
-// (share/space_share.h).
+// (share/space_budget.h).
 //
 // The first node of a blob's partition that is up does the work; if two do, the second command is
 // refused. The blobs' rows show what is still to do, and the saved position only says where to
@@ -23,14 +23,14 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "jobs/bookmark.h"
+#include "jobs/resume_point.h"
 #include "meta/view/view.h"
 #include "reconcile/batch_size.h"
 #include "reconcile/context.h"
 #include "reconcile/disks/member_disks.h"
+#include "reconcile/once_per_interval.h"
 #include "reconcile/pacer.h"
-#include "reconcile/seldom.h"
-#include "reconcile/share/space_share.h"
+#include "reconcile/share/space_budget.h"
 
 namespace hamster::reconcile {
 
@@ -77,7 +77,7 @@ class Reencoder {
     runtime::Task<Result<std::vector<meta::BlobEntry>>> next(meta::View view,
                                                              proto::Reencode wanted,
                                                              Cursor* cursor) const;
-    Result<bool> is_mine(MemberDisks* members, const meta::PartitionPlaces& places) const;
+    Result<bool> is_mine(MemberDisks* members, const meta::PartitionDisks& places) const;
     // Returns the blob's current row, or nullopt if it is no longer to be re-encoded, or not by
     // this node.
     Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,
@@ -101,22 +101,22 @@ class Reencoder {
         bool is_old_at_fault = false;  // so the next blob may do
         bool has_other_hash = false;
     };
-    // Stores the body of the blob once more, encrypted if `sealer` is not null.
-    runtime::Task<Copy> copy(const meta::BlobEntry* entry, const keys::Sealer* sealer);
+    // Stores the body of the blob once more, encrypted if `sealing_key` is not null.
+    runtime::Task<Copy> copy(const meta::BlobEntry* entry, const keys::SealingKey* sealing_key);
     runtime::Task<Copy> copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
-                                     const keys::Sealer* sealer);
+                                     const keys::SealingKey* sealing_key);
     runtime::Task<Result<bool>> replace(const meta::BlobEntry* entry, objects::StoredBody* body,
                                         Wanted wanted);
 
     const ReconcileContext* context_;
     Pass pass_{context_};
-    jobs::Bookmark bookmark_{context_->control, "reencode"};
+    jobs::ResumePoint resume_point_{context_->control, "reencode"};
     bool is_widening_ = false;  // in this step, which has no bookmark then
     std::optional<base::BlobId> narrowed_after_;
     runtime::Time widen_at_{INT64_MIN / 2};
     Result<jobs::Next> widened_ = jobs::Next::idle();  // how the last such pass has ended
     BatchSize at_once_;
-    SpaceShare space_;
+    SpaceBudget space_;
     runtime::Time looked_at_space_{INT64_MIN / 2};
     // Set if the last pass failed only for lack of space. While these are unchanged, so would the
     // next.
@@ -133,11 +133,11 @@ class Reencoder {
     std::set<base::BlobId> hopeless_;  // whose body is wrong, whatever is left out; bounded
     struct LastTry {
         std::uint64_t mark = 0;  // as in ShardSearch::Found
-        Seldom anyway;
+        OncePerInterval anyway;
     };
     std::map<base::BlobId, LastTry> unreadable_;  // bounded: of more than that nobody knows
-    std::map<Code, Seldom> told_of_failure_;
-    Seldom told_of_contradiction_;
+    std::map<Code, OncePerInterval> told_of_failure_;
+    OncePerInterval told_of_contradiction_;
 };
 
 }  // namespace hamster::reconcile

@@ -42,7 +42,7 @@ jobs::Step Reencoder::widen(proto::Layout layout) {
     if (!done) pass_.note_error(done.error());
     if (!pass_.has_worked()) {
         const runtime::Micros rest = kVainWideningShare * (context_->now() - begun);
-        widen_at_ = context_->now() + std::min<runtime::Micros>(rest, Seldom::kEvery);
+        widen_at_ = context_->now() + std::min<runtime::Micros>(rest, OncePerInterval::kEvery);
     }
     widened_ = pass_.end(jobs::Next::idle());
     co_return widened_;
@@ -56,7 +56,7 @@ runtime::Task<Result<void>> Reencoder::widen_all(proto::Reencode wanted) {
         bool goes_on = co_await reencode_page(std::move(due), wanted);
         if (goes_on) goes_on = co_await context_->pause(kPageGapMs);
         if (!goes_on) break;
-        pass_.note_look();
+        pass_.note_scanned();
     } while (narrowed_after_);
     co_return Result<void>{};
 }

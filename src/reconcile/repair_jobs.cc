@@ -107,7 +107,7 @@ jobs::Step RepairJobs::show_repair(jobs::Job* job) {
         // their way.
         if (report.damaged.bytes > 0 || report.moving.blobs == 0) left += report.damaged;
         has_lost |= report.beyond_repair > 0;
-        is_unknown |= disk->walker.doubts_all() || disk->walker.unchecked_percent() > 0;
+        is_unknown |= disk->walker.is_all_unverified() || disk->walker.unchecked_percent() > 0;
     }
     Walker::Activity repair = walkers_->repair;
     repair.has_more = urgent_.has_more();

@@ -13,14 +13,14 @@
 
 #include "reconcile/context.h"
 #include "reconcile/disks/urgent_repair.h"
-#include "reconcile/seldom.h"
+#include "reconcile/once_per_interval.h"
 #include "reconcile/walker.h"
 
 namespace hamster::reconcile {
 
 class RepairJobs {
   public:
-    RepairJobs(const ReconcileContext* context, const DisksAtWork* disks,
+    RepairJobs(const ReconcileContext* context, const ActiveDisks* disks,
                const Walker::Shared* walkers, std::function<void()> renew_gauges)
         : context_(context),
           disks_(disks),
@@ -56,7 +56,7 @@ class RepairJobs {
     [[nodiscard]] runtime::Micros soon() const;
 
     const ReconcileContext* context_;
-    const DisksAtWork* disks_;
+    const ActiveDisks* disks_;
     const Walker::Shared* walkers_;
     const Repairer* repairer_;
     std::function<void()> renew_gauges_;
@@ -65,7 +65,7 @@ class RepairJobs {
     bool is_in_urgent_round_ = false;
     Seen repair_;
     Seen moves_;
-    std::map<Code, Seldom> told_;
+    std::map<Code, OncePerInterval> told_;
 };
 
 }  // namespace hamster::reconcile

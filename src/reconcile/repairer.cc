@@ -76,7 +76,7 @@ class Rebuild {
     Task<Result<base::Buffer>> read_from(DiskId disk, Slot slot, std::uint32_t stripe) {
         // Shards are restored in the order of their age, which is that on their sources.
         constexpr std::uint32_t kRun = 16;
-        shards::Ahead ahead = shards::Ahead::in_runs(stripe, blob_.shape.stripes(), kRun);
+        shards::ReadAhead ahead = shards::ReadAhead::in_runs(stripe, blob_.shape.stripes(), kRun);
         ahead.neighbours = blob_.shape.stripes() == 1;
         return context_->read_slice(disk, {{blob_.blob, slot}, stripe, {}, ahead},
                                     blob_.shape.slice_length(stripe));
@@ -179,7 +179,8 @@ static_assert(std::size_t{Repairer::kStripesAtOnce} * (erasure::kMaxSlots + 1) *
 
 // Whether the blob lacks shards and can lose no other, as long as `wanted` is not restored here. A
 // slot whose old disk is down does not count, wherever it is to go. Unknown: it can lose none.
-bool has_none_to_spare(const DiskContext& context, const objects::BlobPlace& blob, Slot wanted) {
+bool has_no_redundancy_left(const DiskContext& context, const objects::BlobPlace& blob,
+                            Slot wanted) {
     const auto places = context.metadata->here().places(base::partition_of(blob.blob));
     if (!places) return true;
     std::set<std::uint8_t> in_reach;
@@ -198,7 +199,7 @@ struct Allowance {
     Pacer* pacer;
     std::uint64_t bytes_per_s;
     Pacer::IsHeldBack is_held_back;
-    RepairShare* share;
+    RepairThrottle* share;
     std::function<bool()> can_wait;
     FetchWindow* window;
     FetchWindow::Rank rank;
@@ -280,7 +281,7 @@ struct ShardCopy {
 }  // namespace
 
 Repairer::Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
-                   RepairShare::BacklogBytes backlog, base::Metrics* metrics)
+                   RepairThrottle::BacklogBytes backlog, base::Metrics* metrics)
     : loops_(std::move(loops)),
       pacer_(context, Pacer::Work::kRepair, nullptr, metrics),
       share_(context->node, std::move(backlog), metrics),
@@ -302,7 +303,7 @@ Task<bool> Repairer::is_whole(const DiskContext* disk, shards::ShardId shard, ob
                               Pace pace) {
     const auto found = co_await disk->shards->look_up(shard);
     if (!found || !is_present(*found, shape)) co_return false;
-    auto home = co_await disk->shards->verify_home(shard);
+    auto home = co_await disk->shards->verify_commit_record(shard);
     if (!home) co_return false;
     const std::uint32_t stripes = shape.stripes();
     for (std::uint32_t i = 0; i < stripes && !disk->is_stopping(); ++i) {
@@ -322,9 +323,9 @@ Task<Result<void>> Repairer::restore(const DiskContext* disk, objects::BlobPlace
                                      Pace pace) {
     if (slot.value >= blob.shape.width()) co_return fail(Code::kInvalid, "no such slot");
     const shards::ShardId shard{blob.blob, slot};
-    const bool is_pressing =
-        pace == Pace::kDamaged || pace == Pace::kUrgent ||
-        ((disk->overload().is_anywhere() || gives_way()) && has_none_to_spare(*disk, blob, slot));
+    const bool is_pressing = pace == Pace::kDamaged || pace == Pace::kUrgent ||
+                             ((disk->overload().is_anywhere() || gives_way()) &&
+                              has_no_redundancy_left(*disk, blob, slot));
     pressing_ += is_pressing ? 1 : 0;
     const std::pair work{disk->disk->id, shard};
     bool has_waited = false;
@@ -359,10 +360,10 @@ Task<Result<void>> Repairer::restore_alone(const DiskContext* disk, objects::Blo
     Rebuild rebuild(disk, std::move(blob), slot, pace == Pace::kUrgent);
     const auto is_held_back = [this, disk, &rebuild, slot] {
         return pressing_ == 0 && !disk->is_stopping() && disk->is_overload_at(rebuild.blob()) &&
-               !has_none_to_spare(*disk, rebuild.blob(), slot);
+               !has_no_redundancy_left(*disk, rebuild.blob(), slot);
     };
     const auto is_pressing = [disk, &rebuild, slot, pace] {
-        return pace == Pace::kDamaged || has_none_to_spare(*disk, rebuild.blob(), slot);
+        return pace == Pace::kDamaged || has_no_redundancy_left(*disk, rebuild.blob(), slot);
     };
     const auto can_wait = [this, disk, is_pressing] {
         return hindered_ == 0 && !disk->is_stopping() && !is_pressing();

@@ -10,8 +10,8 @@
 // A repair is "pressing" if a client waits for it, the shard was found damaged, or the blob cannot
 // lose another shard. It is never throttled for overload, and while it runs no other repair here
 // is, because that one might hold resources that it needs. Neither it nor a repair that it waits
-// for yields to clients (share/repair_share.h). Use the class on the control loop, except where a
-// comment says otherwise.
+// for yields to clients (share/repair_throttle.h). Use the class on the control loop, except where
+// a comment says otherwise.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@
 #include "reconcile/context.h"
 #include "reconcile/fetch_window.h"
 #include "reconcile/pacer.h"
-#include "reconcile/share/repair_share.h"
+#include "reconcile/share/repair_throttle.h"
 #include "runtime/sync.h"
 
 namespace hamster::reconcile {
@@ -49,7 +49,7 @@ class Repairer {
 
     // `loops`: the I/O loops. None: the control loop does their work.
     Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
-             RepairShare::BacklogBytes backlog, base::Metrics* metrics);
+             RepairThrottle::BacklogBytes backlog, base::Metrics* metrics);
 
     // Fails with kUnavailable if too few slices are reachable now, with kCorrupt if fewer than k
     // are left so that the shard cannot be restored, and with kNoSpace or kIo from the disk.
@@ -84,7 +84,7 @@ class Repairer {
     std::vector<runtime::Executor> loops_;  // at least one
     std::size_t next_loop_ = 0;
     Pacer pacer_;
-    RepairShare share_;
+    RepairThrottle share_;
     FetchWindow window_;
     runtime::Semaphore memory_{kMemory};         // of what goes on in the background
     runtime::Semaphore urgent_memory_{kMemory};  // of what a client waits for: it passes that

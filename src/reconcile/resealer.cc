@@ -109,9 +109,9 @@ Task<Result<void>> Resealer::reseal_partition(const Keys* keys, std::uint16_t pa
             CO_TRY(co_await context_->commit(std::move(command)));
             resealed_.add(count);
             pass_.note_work();
-            co_await bookmark_.save();
+            co_await resume_point_.save();
         }
-        pass_.note_look(std::move(progress));
+        pass_.note_scanned(std::move(progress));
     }
     co_return Result<void>{};
 }
@@ -121,11 +121,11 @@ Task<void> Resealer::reseal_all(const Keys* keys) {
     for (const proto::MasterKey& key : *keys) {
         goal += fmt::format("{} {}\n", key.name(), key.versions().rbegin()->number());
     }
-    const std::uint64_t first = co_await bookmark_.open(std::move(goal));
+    const std::uint64_t first = co_await resume_point_.open(std::move(goal));
     for (std::uint32_t i = 0; i < base::partitions() && !context_->is_stopping(); ++i) {
         const auto partition = static_cast<std::uint16_t>((first + i) % base::partitions());
         const auto done = co_await reseal_partition(keys, partition);
-        bookmark_.move_to(partition + 1U);
+        resume_point_.move_to(partition + 1U);
         if (done) continue;
         pass_.note_error(done.error());
         if (done.error().code != Code::kCorrupt) break;  // the next one would fail as well
@@ -137,7 +137,7 @@ Task<Result<Resealer::Keys>> Resealer::drop_old() {
     CO_TRY_ASSIGN(Keys keys, view.master_keys());
     std::erase_if(keys, [](const proto::MasterKey& key) { return key.versions_size() < 2; });
     if (keys.empty()) {
-        co_await bookmark_.remove();
+        co_await resume_point_.remove();
         co_return keys;
     }
     CO_TRY_ASSIGN(const bool is_ours, context_->is_first_up(view));

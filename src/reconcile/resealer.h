@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "jobs/bookmark.h"
+#include "jobs/resume_point.h"
 #include "keys/key_ring.h"
 #include "reconcile/context.h"
 #include "reconcile/pass.h"
@@ -42,7 +42,7 @@ class Resealer {
 
     const ReconcileContext* context_;
     Pass pass_{context_};
-    jobs::Bookmark bookmark_{context_->control, "reseal"};
+    jobs::ResumePoint resume_point_{context_->control, "reseal"};
     std::size_t seen_ = 0;  // rows since the last pause
     base::Counter& resealed_;
 };

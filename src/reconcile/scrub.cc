@@ -110,7 +110,7 @@ Task<Result<bool>> Scrubber::next_segment() {
     const std::uint64_t all = context_->shards->stats().live_bytes;
     std::uint64_t done = all / 100 * next->percent;
     pass_.note_work();
-    pass_.note_look(jobs::Progress{done, all, "bytes"});
+    pass_.note_scanned(jobs::Progress{done, all, "bytes"});
     if (next->read_bytes > 0) co_await go_through_small(&*next);
     for (const shards::ShardInfo& shard : next->unread) {
         // A time in the future is from a clock that was wrong.
@@ -119,7 +119,7 @@ Task<Result<bool>> Scrubber::next_segment() {
         if (!is_new) co_await scrub(shard, Part::kSlices);
         if (is_interrupted()) break;
         done = std::min(all, done + shard.bytes);
-        pass_.note_look(jobs::Progress{done, all, "bytes"});
+        pass_.note_scanned(jobs::Progress{done, all, "bytes"});
     }
     if (!is_interrupted()) segment_ = next->segment + 1;
     co_return false;
@@ -169,7 +169,8 @@ Task<void> Scrubber::scrub(shards::ShardInfo shard, Part part) {
     const Result<bool> needed = co_await kv::read(&context_->control->pool, needs);
     if (needed && !*needed) co_return;
     if (part == Part::kHome) co_await pace(kLeastRead);
-    auto verifying = part == Part::kHome ? context_->shards->verify_home(shard.id) : verify(shard);
+    auto verifying =
+        part == Part::kHome ? context_->shards->verify_commit_record(shard.id) : verify(shard);
     const auto verified = co_await std::move(verifying);
     if (context_->is_stopping()) co_return;
     if (verified) {
@@ -218,7 +219,7 @@ Task<bool> Scrubber::is_harmful(ShardId shard) {
 }
 
 Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
-    constexpr shards::Ahead kInOrder{.neighbours = true};
+    constexpr shards::ReadAhead kInOrder{.neighbours = true};
     for (std::uint32_t i = 0; i < shard.slices && !context_->is_stopping(); ++i) {
         auto read = co_await context_->shards->read(shard.id, i, kInOrder);
         CO_TRY(read);

@@ -16,8 +16,8 @@ constexpr ReconcileScene kScene{
 // Long enough for a pass, which begins a seventh of the period after the one before at the latest.
 Task<void> wait_for_a_pass(SimCluster* cluster) { co_await cluster->sleep_ms(300'000); }
 
-Task<void> verify_home(SimNode* node, ShardId shard, bool* is_good) {
-    auto home = co_await node->shards->verify_home(shard);
+Task<void> verify_commit_record(SimNode* node, ShardId shard, bool* is_good) {
+    auto home = co_await node->shards->verify_commit_record(shard);
     *is_good = home.has_value();
 }
 
@@ -27,7 +27,8 @@ Task<void> damage_home(SimCluster* cluster, std::uint64_t number, ShardId shard)
     for (int i = 0; i < 100; ++i) {
         cluster->machine(number)->set_faults({.bit_rot_ppm = 1'000'000});
         bool is_good = true;
-        co_await runtime::run_on(node->world->executor, verify_home(node, shard, &is_good));
+        co_await runtime::run_on(node->world->executor,
+                                 verify_commit_record(node, shard, &is_good));
         cluster->machine(number)->set_faults({});
         if (!is_good) co_return;
     }
@@ -103,8 +104,9 @@ Task<void> seals(SimCluster* cluster) {
     co_await wait_for_a_pass(cluster);
     for (const auto& node : cluster->nodes) {
         bool is_good = false;
-        co_await runtime::run_on(node->world->executor,
-                                 verify_home(node.get(), shards_on(node.get()).at(0), &is_good));
+        co_await runtime::run_on(
+            node->world->executor,
+            verify_commit_record(node.get(), shards_on(node.get()).at(0), &is_good));
         EXPECT_TRUE(is_good);
     }
     EXPECT_EQ(cluster->metric("hamster_scrub_damaged_shards_total"), 5U);

@@ -54,7 +54,7 @@ Task<void> ask_place(const DiskContext* context, base::DiskId disk, std::vector<
     }
     const auto holdings = co_await context->data_path->client().look_up_at(disk, asked);
     for (std::size_t i = 0; i < asked.size(); ++i) {
-        if (holdings[i] != objects::Holding::kWhole) continue;
+        if (holdings[i] != objects::ShardState::kWhole) continue;
         about[i]->whole.add(asked[i].slot.value);
         if (asked[i].slot == about[i]->slot && !context->is_here(disk)) about[i]->twin = disk;
     }
@@ -84,7 +84,7 @@ Task<bool> has_good_twin(const DiskContext* context, Pacer* pacer, const Surplus
     if (shape.shard_bytes() <= kMostPulledBytes) {
         co_await pacer->take(shape.shard_bytes(), rate, is_held_back);
         if (context->is_stopping() || !context->is_disk_up(twin)) co_return false;
-        objects::PullOrder order{one->blob, one->slot};
+        objects::PullRequest order{one->blob, one->slot};
         if (order.blob.shards.size() < objects::kMaxPlaces) {
             order.blob.shards.push_back({one->slot, context->disk->id});
         }
@@ -109,7 +109,7 @@ void drop_incomplete(Wholeness wanted, std::vector<Surplus>* all) {
 
 }  // namespace
 
-Task<Result<std::set<ShardId>>> dispensable_of(const DiskContext* context, Pacer* pacer,
+Task<Result<std::set<ShardId>>> safe_to_delete(const DiskContext* context, Pacer* pacer,
                                                meta::View view, std::vector<ShardId> extra,
                                                Wholeness wanted) {
     if (base::planted(base::Bug::kLastShardRemoved)) co_return std::set(extra.begin(), extra.end());

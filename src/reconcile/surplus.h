@@ -27,7 +27,7 @@ enum class Wholeness : std::uint8_t {
 };
 
 // Returns those of `extra` that can be deleted. A shard is left out in case of doubt.
-runtime::Task<Result<std::set<shards::ShardId>>> dispensable_of(const DiskContext* context,
+runtime::Task<Result<std::set<shards::ShardId>>> safe_to_delete(const DiskContext* context,
                                                                 Pacer* pacer, meta::View view,
                                                                 std::vector<shards::ShardId> extra,
                                                                 Wholeness wanted);

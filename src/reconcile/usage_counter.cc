@@ -35,7 +35,7 @@ jobs::Step count_some_usage(const ReconcileContext* context) {
 
 jobs::Spec usage_job(const ReconcileContext* context) {
     return {.name = "usage",
-            .who = jobs::Who::kLeader,
+            .who = jobs::RunsOn::kLeader,
             .every = context->interval(),
             .first_after = context->interval(),
             .step = [context](jobs::Job*) { return count_some_usage(context); }};

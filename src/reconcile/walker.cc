@@ -42,8 +42,7 @@ runtime::Micros millis(std::uint64_t ms) {
 }
 
 // A slot whose shards are still on a disk that is down is not, wherever they are to go.
-std::ptrdiff_t slots_in_reach(const ReconcileContext& context,
-                              const meta::PartitionPlaces& places) {
+std::ptrdiff_t slots_in_reach(const ReconcileContext& context, const meta::PartitionDisks& places) {
     std::ptrdiff_t slots = 0;
     for (std::size_t i = 0; i < places.nodes.size(); ++i) {
         const bool is_complete = std::ranges::all_of(places.sources, [&](const auto& source) {
@@ -72,7 +71,7 @@ Walker::Walker(const DiskContext* context, Shared* shared, runtime::Semaphore* t
         &metrics->counter("hamster_unreadable_stripes_total", "");
     metrics->collect_counters(
         "hamster_missing_slices_total", "The sum of lost slices and unreadable stripes", {},
-        [lost = &lost_, unreadable](base::Collected& out) {
+        [lost = &lost_, unreadable](base::SeriesSink& out) {
             out.add({}, static_cast<double>(lost->value() + unreadable->value()));
         });
 }
@@ -106,7 +105,7 @@ Task<void> Walker::round(bool all, Round* round) {
 // Walks what is due, and notes what each partition lacks here.
 Task<Result<void>> Walker::survey(bool all, Pass* pass) {
     const std::uint64_t doubts = doubts_;
-    const bool is_doubted = doubts_all();
+    const bool is_doubted = is_all_unverified();
     CO_TRY_ASSIGN(const meta::View now_view, co_await context_->metadata->view());
     CO_TRY_ASSIGN(const proto::Layout layout, now_view.layout());
     const bool is_laid_out = layout.version() > 0;
@@ -171,7 +170,7 @@ Task<Result<void>> Walker::survey_some(meta::View view, bool all, Cursor* cursor
         const auto read = view.places(partition);
         --room;
         if (!read && cursor->passes_by(read.error(), &passed_by_)) continue;
-        CO_TRY_ASSIGN(const meta::PartitionPlaces places, read);
+        CO_TRY_ASSIGN(const meta::PartitionDisks places, read);
         const bool is_known = walked_[partition] == places.version + 1;
         if (!cursor->has_begun && !all && is_known) {
             ++cursor->partition;
@@ -210,7 +209,7 @@ Task<Result<void>> Walker::survey_some(meta::View view, bool all, Cursor* cursor
 // Where most is lacking, an estimate will do: repair reads the rows, and need not wait for a survey
 // that reads them first. No slot settles by sums.
 Task<std::optional<Walker::Tally>> Walker::tally_by_sums(std::uint16_t partition,
-                                                         meta::PartitionPlaces places) {
+                                                         meta::PartitionDisks places) {
     const PartitionCheck::Expected expected = context_->sums->expected(partition, places);
     if (expected.has_unplaced) co_return std::nullopt;
     const bool is_moving = takes_over(places, context_->disk->id);
@@ -237,7 +236,7 @@ Task<std::optional<Walker::Tally>> Walker::tally_by_sums(std::uint16_t partition
 // What this disk lacks of some blobs of a partition.
 Task<Result<Walker::Page>> Walker::read_page(const meta::View* view, Rows rows,
                                              TimeSlice* time_slice) const {
-    CO_TRY_ASSIGN(const meta::PartitionPlaces places, view->places(rows.partition));
+    CO_TRY_ASSIGN(const meta::PartitionDisks places, view->places(rows.partition));
     Page page{.version = places.version, .is_last = true};
     const auto mine = std::ranges::find(places.nodes, context_->disk->id);
     if (mine == places.nodes.end()) co_return page;
@@ -279,7 +278,7 @@ Task<Result<Walker::Page>> Walker::read_page(const meta::View* view, Rows rows,
 }
 
 Result<std::optional<Walker::Job>> Walker::job_of(
-    Common* common, const meta::BlobEntry& entry, const meta::PartitionPlaces& places,
+    Common* common, const meta::BlobEntry& entry, const meta::PartitionDisks& places,
     const std::optional<shards::ShardInfo>& found) const {
     const objects::Options& options = context_->node->options;
     const auto expected = expected_shard(entry.blob, places, context_->disk->id, options.founder);
@@ -296,7 +295,7 @@ Result<std::optional<Walker::Job>> Walker::job_of(
     job.version = places.version;
     job.is_to_fill = expected->is_to_fill;
     job.is_moving = expected->is_moving;
-    TRY(common->forget_strangers(*context_, &job.blob));
+    TRY(common->drop_removed_disks(*context_, &job.blob));
     if (meta::is_accepted_as_lost(entry.blob)) {
         TRY(look_everywhere(*common->view, &job));
         return job;
@@ -370,7 +369,7 @@ std::vector<Walker::Route> Walker::routes_to_restore(const meta::View& view) con
     };
     std::vector<Due> due;
     // A scan of all rows pays only when many are needed.
-    std::vector<Result<meta::PartitionPlaces>> all;
+    std::vector<Result<meta::PartitionDisks>> all;
     if (lacks_.size() > base::partitions() / 8U) all = view.places_of(0, base::partitions());
     for (const auto& [partition, lacks] : lacks_) {
         const auto places = all.empty() ? view.places(partition) : std::move(all[partition]);

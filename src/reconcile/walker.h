@@ -2,7 +2,7 @@
 // with the fewest shards to spare come first. The jobs in repair_jobs.h call it, on the control
 // loop.
 //
-// - look_into_suspects() handles shards that are known to be damaged, and fill_in() those that
+// - repair_suspects() handles shards that are known to be damaged, and fill_in() those that
 //   their blob's row marks as never written.
 // - round() scans ("walks") the partitions and finds all others. Lost shards come before shards
 //   that are only moving here.
@@ -91,7 +91,7 @@ class Walker {
     // Everything that is due now; `all`: walks every partition. One call at a time.
     runtime::Task<void> round(bool all, Round* round);
     // These three may run beside it.
-    runtime::Task<void> look_into_suspects(Round* round);
+    runtime::Task<void> repair_suspects(Round* round);
     // Restores what the rows of these blobs, which are of `view`, say is missing here. False: not
     // all of it.
     runtime::Task<bool> fill_in(meta::View view, std::vector<meta::BlobEntry> blobs, Round* round);
@@ -103,8 +103,8 @@ class Walker {
     void note_suspect(const shards::ShardId& shard);
 
     // As in Repair.
-    [[nodiscard]] objects::Holding holding_of(const shards::ShardId& shard,
-                                              objects::Holding found) const;
+    [[nodiscard]] objects::ShardState shard_state_of(const shards::ShardId& shard,
+                                                     objects::ShardState found) const;
 
     struct Report {
         bool has_slots_to_settle = false;
@@ -124,8 +124,8 @@ class Walker {
     runtime::Task<void> take_sample(meta::View view);
     // Reports every shard as possibly missing, until a full scan that begins after this call has
     // ended.
-    void doubt_all() { ++doubts_; }
-    [[nodiscard]] bool doubts_all() const { return doubts_walked_ != doubts_; }
+    void mark_all_unverified() { ++doubts_; }
+    [[nodiscard]] bool is_all_unverified() const { return doubts_walked_ != doubts_; }
     // Repeats take_sample() with an up-to-date view, if that is due.
     runtime::Task<void> renew_sample();
     // As in ReconcileReport.
@@ -144,7 +144,7 @@ class Walker {
         const meta::View* view;
         MemberDisks members;
         std::optional<bool> adds_parity;
-        Result<void> forget_strangers(const ReconcileContext& context, objects::BlobPlace* blob);
+        Result<void> drop_removed_disks(const ReconcileContext& context, objects::BlobPlace* blob);
     };
     // A shard to restore, and what to record in the metadata afterwards.
     struct Job {
@@ -219,7 +219,7 @@ class Walker {
     runtime::Task<Result<void>> survey_some(meta::View view, bool all, Cursor* cursor);
     // What the partition lacks, by its sums. Nullopt: its rows are to be read.
     runtime::Task<std::optional<Tally>> tally_by_sums(std::uint16_t partition,
-                                                      meta::PartitionPlaces places);
+                                                      meta::PartitionDisks places);
     [[nodiscard]] std::vector<Route> routes_to_restore(const meta::View& view) const;
     runtime::Task<Result<Batch>> next_batch(Route* route);
     runtime::Task<Result<Batch>> read_batch(meta::View view, Route* route) const;
@@ -232,7 +232,7 @@ class Walker {
                                           TimeSlice* time_slice) const;
     // Nullopt: nothing is to be done.
     [[nodiscard]] Result<std::optional<Job>> job_of(
-        Common* common, const meta::BlobEntry& entry, const meta::PartitionPlaces& places,
+        Common* common, const meta::BlobEntry& entry, const meta::PartitionDisks& places,
         const std::optional<shards::ShardInfo>& found) const;
     [[nodiscard]] Result<bool> waits_for_parity(Common* common, const Job& job) const;
     void end_partition(std::uint16_t partition, const Page& page, const Tally& lacks);
@@ -277,12 +277,12 @@ class Walker {
     std::map<std::uint16_t, Tally> lacks_;  // none is empty
     // Of those, the ones that lack only what writes have left out, with the version of their row.
     std::map<std::uint16_t, std::uint64_t> only_left_out_;
-    OwedReads read_anyway_{context_->control->clock.unix_ms()};
+    PendingReads read_anyway_{context_->control->clock.unix_ms()};
     std::vector<proto::SettleSlots::Settled> to_settle_;
     std::optional<std::uint64_t> surveyed_layout_;  // its version
     runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it
     bool wants_survey_ = false;                     // shards were found to be missing
-    std::uint64_t doubts_ = 0;                      // calls of doubt_all()
+    std::uint64_t doubts_ = 0;                      // calls of mark_all_unverified()
     std::uint64_t doubts_walked_ = 0;               // those before the last whole walk
     Sample sample_;
     bool is_sampled_ = false;  // from a view that was up to date

@@ -51,7 +51,7 @@ Result<std::vector<meta::BlobEntry>> first_blobs_on(const meta::View& view,
     if (blobs.size() < kSampledBlobs) return blobs;
     std::vector<meta::BlobEntry> own;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        TRY_ASSIGN(const meta::PartitionPlaces places, view.places(partition));
+        TRY_ASSIGN(const meta::PartitionDisks places, view.places(partition));
         // Small blobs have only the first slots.
         if (places.nodes.empty() || places.nodes.front() != disk) continue;
         TRY_ASSIGN(const auto more,
@@ -77,7 +77,7 @@ proto::ShardGaps Walker::gaps() const {
         list.add(shard, proto::ShardGaps::Shard::DAMAGED);
     }
     for (const shards::ShardId& shard : sample_.lost) list.add(shard, kAbsent);
-    const bool is_complete = lacks_.empty() && !doubts_all() && !sample_.is_in_doubt;
+    const bool is_complete = lacks_.empty() && !is_all_unverified() && !sample_.is_in_doubt;
     const Tally nothing;
     for (std::uint16_t partition = 0; !is_complete && partition < base::partitions(); ++partition) {
         const auto found = lacks_.find(partition);
@@ -85,7 +85,7 @@ proto::ShardGaps Walker::gaps() const {
         // On a disk in doubt, a shard that seems to be on its way may have been here already.
         const bool is_open =
             (walked_[partition] == 0 && lacks.is_empty()) || lacks.moving.blobs > 0;
-        if (doubts_all() || (sample_.is_in_doubt && is_open) ||
+        if (is_all_unverified() || (sample_.is_in_doubt && is_open) ||
             lacks.lost > lacks.first_lost.size()) {
             list.add_partition(partition);
             continue;
@@ -121,7 +121,7 @@ runtime::Task<Result<Walker::Sample>> Walker::sample_of(meta::View view,
     std::vector<objects::Shape> shapes;
     for (const auto& [id, blob] : blobs) {
         if (meta::is_accepted_as_lost(blob)) continue;
-        CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(id)));
+        CO_TRY_ASSIGN(const meta::PartitionDisks places, view.places(base::partition_of(id)));
         CO_TRY_ASSIGN(const objects::Shape shape, objects::shape_of(blob));
         for (std::uint32_t i = 0; i < shape.width(); ++i) {
             const shards::ShardId shard{id, base::Slot{static_cast<std::uint8_t>(i)}};

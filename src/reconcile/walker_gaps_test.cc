@@ -62,7 +62,7 @@ Task<void> doubted_until_walked(SimCluster* cluster) {
     co_await reconcile_all(cluster);
     const std::vector<ShardId> all = shards_on(cluster->node(2));
     co_await empty_disk(cluster->node(2));
-    reconciler_of(cluster->node(2)).doubt_all();
+    reconciler_of(cluster->node(2)).mark_all_unverified();
     for (const ShardId& shard : all) EXPECT_TRUE(covers(gaps_of(cluster, 2), shard));
     co_await reconcile_on(cluster->node(2));
     EXPECT_EQ(gaps_of(cluster, 2).ByteSizeLong(), 0U);

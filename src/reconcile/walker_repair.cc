@@ -25,7 +25,7 @@ constexpr std::size_t kRecheckedAtOnce = 256;
 // For a shard that its places could not restore, with `failure`. It is beyond repair only if all
 // members have answered.
 Task<Result<void>> restore_from_anywhere(const DiskContext* context, Repairer* repairer,
-                                         objects::PullOrder wanted, Repairer::Pace pace,
+                                         objects::PullRequest wanted, Repairer::Pace pace,
                                          Error failure) {
     objects::BlobPlace& blob = wanted.blob;
     const auto found = co_await context->data_path->search().find(blob.blob, blob.shape.width());
@@ -80,10 +80,11 @@ void Walker::note_suspect(const ShardId& shard) {
     suspects_.note(shard, bytes, context_->share_of(Suspects::kMax));
 }
 
-objects::Holding Walker::holding_of(const ShardId& shard, objects::Holding found) const {
-    if (beyond_repair_.contains(shard)) return objects::Holding::kBeyondRepair;
+objects::ShardState Walker::shard_state_of(const ShardId& shard, objects::ShardState found) const {
+    if (beyond_repair_.contains(shard)) return objects::ShardState::kBeyondRepair;
     const bool is_damaged = suspects_.has(shard) || damaged_sources_.contains(shard);
-    return found == objects::Holding::kWhole && is_damaged ? objects::Holding::kDamaged : found;
+    return found == objects::ShardState::kWhole && is_damaged ? objects::ShardState::kDamaged
+                                                              : found;
 }
 
 void Walker::count_beyond_repair() {
@@ -167,7 +168,7 @@ Result<Walker::Jobs> Walker::fillings_of(const meta::View& view,
     return jobs;
 }
 
-Task<void> Walker::look_into_suspects(Round* round) {
+Task<void> Walker::repair_suspects(Round* round) {
     std::optional<ShardId> after;
     while (!context_->is_stopping() && suspects_.next(after)) {
         const auto viewed = co_await context_->metadata->view();
@@ -255,7 +256,7 @@ Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
     Job job;
     TRY_ASSIGN(job.blob, place_of(shard.blob, *blob, places, options.founder));
     Common common(context_, &view);
-    TRY(common.forget_strangers(*context_, &job.blob));
+    TRY(common.drop_removed_disks(*context_, &job.blob));
     job.slot = shard.slot;
     job.version = places.version;
     job.is_to_fill = expected->is_to_fill;
@@ -271,7 +272,7 @@ Result<std::optional<Walker::Job>> Walker::job_for(const meta::View& view,
 Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
     job->is_given_up = true;
     std::vector<objects::BlobPlace::Shard>& places = job->blob.shards;
-    TRY_ASSIGN(const auto written_off, written_off_disks(view));
+    TRY_ASSIGN(const auto written_off, dead_or_replaced_disks(view));
     std::erase_if(places, [&](const auto& place) {
         return written_off.contains(place.node) && !context_->is_disk_up(place.node);
     });
@@ -290,8 +291,8 @@ Result<void> Walker::look_everywhere(const meta::View& view, Job* job) const {
 }
 
 // A removed disk never comes back, so a shard that only such disks had must be reported as lost.
-Result<void> Walker::Common::forget_strangers(const ReconcileContext& context,
-                                              objects::BlobPlace* blob) {
+Result<void> Walker::Common::drop_removed_disks(const ReconcileContext& context,
+                                                objects::BlobPlace* blob) {
     std::vector<objects::BlobPlace::Shard> there;
     for (const objects::BlobPlace::Shard& shard : blob->shards) {
         TRY_ASSIGN(const MemberDisk disk, members.of(shard.node));
@@ -386,7 +387,7 @@ Task<Result<Walker::Restored>> Walker::try_to_restore(const Job* job) {
     // A node that is left alone may have the shard of another slot.
     const bool may_lie_elsewhere = context_->is_spread() || job->blob.shape.width() > 1;
     if (lacks_shards && !context_->is_stopping() && !job->is_given_up && may_lie_elsewhere) {
-        objects::PullOrder wanted{job->blob, job->slot};
+        objects::PullRequest wanted{job->blob, job->slot};
         restored = co_await restore_from_anywhere(context_, shared_->repairer, std::move(wanted),
                                                   pace, restored.error());
     }

@@ -69,10 +69,10 @@ class BodyLinks::Loop final : public Handler {
         return nullptr;
     }
 
-    void take(Greeted greeted) {
+    void take(HandshakenStream handshaken) {
         HAMSTER_ASSERT(gate_.is_open());
-        world_->network.adopt(greeted.stream.get());
-        const auto connection = std::make_shared<Connection>(&endpoint_, std::move(greeted));
+        world_->network.adopt(handshaken.stream.get());
+        const auto connection = std::make_shared<Connection>(&endpoint_, std::move(handshaken));
         if (!connection->is_accepted()) {
             Way& way = ways_[connection->peer()];
             way.dials = 0;
@@ -108,9 +108,9 @@ class BodyLinks::Loop final : public Handler {
         co_return true;
     }
 
-    Task<Result<base::Parcel>> on_parcel(base::NodeId from, Method method,
-                                         base::Parcel parcel) override {
-        return links_->answerer_(from, method, std::move(parcel));
+    Task<Result<base::SplitMessage>> on_call_with_body(base::NodeId from, Method method,
+                                                       base::SplitMessage message) override {
+        return links_->request_handler_(from, method, std::move(message));
     }
     Task<Result<std::string>> on_call(base::NodeId, Method, std::string) override {
         co_return fail(Code::kUnsupported, "this connection is for bodies");
@@ -137,7 +137,7 @@ class BodyLinks::Loop final : public Handler {
     BodyLinks* links_;
     runtime::World* world_;
     std::shared_ptr<Inbox> inbox_;
-    Endpoint endpoint_;
+    LocalEndpoint endpoint_;
     std::map<base::NodeId, Way> ways_;
     std::map<std::uint64_t, std::shared_ptr<Connection>> live_;  // by age
     std::uint64_t next_serial_ = 0;
@@ -149,13 +149,14 @@ BodyLinks::BodyLinks(runtime::World* control, Peers* peers, const std::vector<ru
     : inbox_(std::make_shared<Inbox>(control->executor)),
       peers_(peers),
       most_(most),
-      answerer_(std::move(answerer)),
+      request_handler_(std::move(answerer)),
       carriers_(io.size()) {
     HAMSTER_ASSERT(!io.empty());
     loops_.reserve(io.size());
     for (runtime::World* world : io) loops_.push_back(std::make_unique<Loop>(this, world));
-    peers->accept_bodies({.has_room = [this] { return accepted_.load() < most_; },
-                          .take = [this](Greeted greeted) { take_accepted(std::move(greeted)); }});
+    peers->accept_bodies(
+        {.has_room = [this] { return accepted_.load() < most_; },
+         .take = [this](HandshakenStream handshaken) { take_accepted(std::move(handshaken)); }});
 }
 
 BodyLinks::~BodyLinks() = default;
@@ -197,10 +198,10 @@ void BodyLinks::dial(Loop* loop, base::NodeId node) {
 void BodyLinks::dial_next(base::NodeId node) {
     const auto has_room = [this] { return dialled_.load() < most_; };
     const auto is_taken = std::make_shared<bool>(false);
-    const auto take = [this, node, is_taken](Greeted greeted) {
+    const auto take = [this, node, is_taken](HandshakenStream handshaken) {
         *is_taken = true;
         ++dialled_;
-        hand_to(dials_.at(node).front(), std::move(greeted));
+        hand_to(dials_.at(node).front(), std::move(handshaken));
         dials_.at(node).pop_front();
     };
     const auto on_end = [this, node, is_taken](Connection*) {
@@ -211,17 +212,18 @@ void BodyLinks::dial_next(base::NodeId node) {
 }
 
 // The connections of each node are spread over all loops.
-void BodyLinks::take_accepted(Greeted greeted) {
-    const auto [turn, is_new] = turns_.try_emplace(greeted.peer, first_turn_);
+void BodyLinks::take_accepted(HandshakenStream handshaken) {
+    const auto [turn, is_new] = turns_.try_emplace(handshaken.peer, first_turn_);
     if (is_new) ++first_turn_;
     ++accepted_;
-    hand_to(loops_[turn->second++ % loops_.size()].get(), std::move(greeted));
+    hand_to(loops_[turn->second++ % loops_.size()].get(), std::move(handshaken));
 }
 
-void BodyLinks::hand_to(Loop* loop, Greeted greeted) {
-    greeted.stream->leave_loop();
-    loop->inbox().put(
-        [loop, greeted = std::move(greeted)]() mutable { loop->take(std::move(greeted)); });
+void BodyLinks::hand_to(Loop* loop, HandshakenStream handshaken) {
+    handshaken.stream->leave_loop();
+    loop->inbox().put([loop, handshaken = std::move(handshaken)]() mutable {
+        loop->take(std::move(handshaken));
+    });
 }
 
 void BodyLinks::forget(base::NodeId node) {

@@ -20,7 +20,7 @@
 #include <memory>
 #include <vector>
 
-#include "base/parcel.h"
+#include "base/split_message.h"
 #include "rpc/connection.h"
 #include "rpc/peers.h"
 
@@ -28,9 +28,9 @@ namespace hamster::rpc {
 
 class BodyLinks {
   public:
-    // Like Handler::on_parcel(), but called on any of the I/O loops.
-    using Answerer =
-        std::function<runtime::Task<Result<base::Parcel>>(base::NodeId, Method, base::Parcel)>;
+    // Like Handler::on_call_with_body(), but called on any of the I/O loops.
+    using Answerer = std::function<runtime::Task<Result<base::SplitMessage>>(base::NodeId, Method,
+                                                                             base::SplitMessage)>;
     // The shortest interval at which a loop without a connection to a node requests one.
     static constexpr runtime::Micros kDialEvery = std::chrono::seconds(2);
 
@@ -64,13 +64,13 @@ class BodyLinks {
     class Loop;
     void dial(Loop* loop, base::NodeId node);
     void dial_next(base::NodeId node);
-    void take_accepted(Greeted greeted);
-    void hand_to(Loop* loop, Greeted greeted);
+    void take_accepted(HandshakenStream handshaken);
+    void hand_to(Loop* loop, HandshakenStream handshaken);
 
     std::shared_ptr<Inbox> inbox_;  // of the control loop
     Peers* peers_;
     const std::size_t most_;
-    const Answerer answerer_;
+    const Answerer request_handler_;
     std::vector<std::unique_ptr<Loop>> loops_;
     // by node: the loop that gets its next incoming connection
     std::map<base::NodeId, std::size_t> turns_;

@@ -10,11 +10,11 @@
 namespace hamster::rpc::testing {
 namespace {
 
-using base::Parcel;
+using base::SplitMessage;
 
-void speak_bodies(Endpoint* endpoint) { endpoint->versions.max = kBodiesVersion; }
+void speak_bodies(LocalEndpoint* endpoint) { endpoint->versions.max = kBodiesVersion; }
 
-Parcel parcel_of(std::string head, std::size_t bytes) {
+SplitMessage parcel_of(std::string head, std::size_t bytes) {
     base::Buffer body(bytes);
     body.resize(bytes);
     for (std::size_t i = 0; i < bytes; ++i) body.data()[i] = static_cast<std::byte>(i % 251);
@@ -22,22 +22,23 @@ Parcel parcel_of(std::string head, std::size_t bytes) {
 }
 
 // kSlow answers after a second.
-Task<Result<Parcel>> echo_parcel(runtime::Clock* clock, Method method, Parcel parcel) {
+Task<Result<SplitMessage>> echo_parcel(runtime::Clock* clock, Method method, SplitMessage message) {
     if (method == kSlow) co_await clock->sleep(seconds(1));
-    if (method == kFail) co_return fail(Code::kConflict, parcel.head);
-    parcel.head.insert(0, "re:");
-    co_return parcel;
+    if (method == kFail) co_return fail(Code::kConflict, message.head);
+    message.head.insert(0, "re:");
+    co_return message;
 }
 
 std::unique_ptr<BodyLinks> links_of(Node* node, const std::vector<runtime::World*>& io,
                                     std::size_t most = 8) {
-    return std::make_unique<BodyLinks>(
-        node->world, node->peers.get(), io, most, [node](NodeId, Method method, Parcel parcel) {
-            return echo_parcel(&node->world->clock, method, std::move(parcel));
-        });
+    return std::make_unique<BodyLinks>(node->world, node->peers.get(), io, most,
+                                       [node](NodeId, Method method, SplitMessage message) {
+                                           return echo_parcel(&node->world->clock, method,
+                                                              std::move(message));
+                                       });
 }
 
-Task<Answer> in_one_piece(Task<Result<Parcel>> call) {
+Task<Answer> in_one_piece(Task<Result<SplitMessage>> call) {
     CO_TRY_ASSIGN(auto answer, co_await std::move(call));
     co_return base::joined(std::move(answer));
 }
@@ -67,8 +68,8 @@ class RpcBodies : public Scene {
         pass(milliseconds(500));
         return find();
     }
-    static Task<Answer> send(Connection* link, Method method, Parcel parcel) {
-        return in_one_piece(link->call_with_body(method, std::move(parcel), Time::never()));
+    static Task<Answer> send(Connection* link, Method method, SplitMessage message) {
+        return in_one_piece(link->call_with_body(method, std::move(message), Time::never()));
     }
 
     std::vector<std::unique_ptr<BodyLinks>> links;

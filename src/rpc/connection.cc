@@ -18,27 +18,28 @@ constexpr std::size_t kUrgentBytes = 2UL * 1024 * 1024;
 
 }  // namespace
 
-Connection::Connection(const Endpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
-                       std::function<void(Connection*)> on_end, BodyTaker taker)
+Connection::Connection(const LocalEndpoint* endpoint, Lane lane,
+                       std::optional<base::NodeId> expected,
+                       std::function<void(Connection*)> on_end, BodyConnectionSink sink)
     : endpoint_(endpoint),
       lane_(lane),
       expected_(expected),
       on_end_(std::move(on_end)),
-      taker_(std::move(taker)) {
+      sink_(std::move(sink)) {
     HAMSTER_ASSERT(endpoint->world != nullptr && endpoint->handler != nullptr);
     HAMSTER_ASSERT(endpoint->verify != nullptr);
     if (expected) peer_ = *expected;
 }
 
-Connection::Connection(const Endpoint* endpoint, Greeted greeted)
+Connection::Connection(const LocalEndpoint* endpoint, HandshakenStream handshaken)
     : endpoint_(endpoint),
       lane_(Lane::kBodies),
       state_(State::kOpen),
-      peer_(greeted.peer),
-      stream_(std::move(greeted.stream)),
-      reader_(std::move(greeted.reader)) {
-    if (!greeted.is_accepted) expected_ = peer_;
-    opened_at_ = heard_ = pinged_ = called_ = clock().now();
+      peer_(handshaken.peer),
+      stream_(std::move(handshaken.stream)),
+      reader_(std::move(handshaken.reader)) {
+    if (!handshaken.is_accepted) expected_ = peer_;
+    opened_at_ = last_received_ = pinged_ = called_ = clock().now();
 }
 
 Connection::~Connection() {
@@ -60,17 +61,17 @@ runtime::Task<void> Connection::run(runtime::Task<Result<StreamPtr>> stream) {
         (*dialled)->close();
     } else {
         stream_ = std::move(*dialled);
-        state_ = State::kGreeting;
-        greet_until_ = clock().now() + endpoint_->limits.greet_within;
-        auto greeted = co_await greet();
-        if (!greeted) {
-            end(std::move(greeted.error()));
+        state_ = State::kHandshaking;
+        handshake_deadline_ = clock().now() + endpoint_->limits.handshake_timeout;
+        auto handshaken = co_await handshake();
+        if (!handshaken) {
+            end(std::move(handshaken.error()));
         } else if (!has_ended() && lane_ == Lane::kBodies) {
-            taker_.take({std::move(stream_), std::move(reader_), peer_, is_accepted()});
+            sink_.take({std::move(stream_), std::move(reader_), peer_, is_accepted()});
             end(Error{Code::kClosed, "it goes on on another loop"});
         } else if (!has_ended()) {
             state_ = State::kOpen;
-            opened_at_ = heard_ = pinged_ = clock().now();
+            opened_at_ = last_received_ = pinged_ = clock().now();
             co_await serve_open();
         }
     }
@@ -89,7 +90,7 @@ runtime::Task<void> Connection::go_on() {
 
 runtime::Task<void> Connection::serve_open() {
     start("rpc write", write_loop());
-    endpoint_->handler->on_met(peer_);
+    endpoint_->handler->on_connected(peer_);
     return read_loop();
 }
 
@@ -129,28 +130,29 @@ std::optional<Error> Connection::obstacle(std::size_t bytes, runtime::Time deadl
 runtime::Task<Result<std::string>> Connection::call(Method method, std::string payload,
                                                     runtime::Time deadline) {
     HAMSTER_ASSERT(lane_ != Lane::kBodies);
-    return Calls::wait_for_head(begin_call(method, {.head = std::move(payload)}, deadline));
+    return PendingCalls::wait_for_head(begin_call(method, {.head = std::move(payload)}, deadline));
 }
 
-runtime::Task<Result<base::Parcel>> Connection::call_with_body(Method method, base::Parcel parcel,
-                                                               runtime::Time deadline) {
+runtime::Task<Result<base::SplitMessage>> Connection::call_with_body(Method method,
+                                                                     base::SplitMessage message,
+                                                                     runtime::Time deadline) {
     HAMSTER_ASSERT(lane_ == Lane::kBodies);
     called_ = clock().now();
-    return Calls::wait_for(begin_call(method, std::move(parcel), deadline));
+    return PendingCalls::wait_for(begin_call(method, std::move(message), deadline));
 }
 
-Calls::PendingPtr Connection::begin_call(Method method, base::Parcel parcel,
-                                         runtime::Time deadline) {
-    std::optional<Error> error = obstacle(parcel.size(), deadline);
+PendingCalls::PendingPtr Connection::begin_call(Method method, base::SplitMessage message,
+                                                runtime::Time deadline) {
+    std::optional<Error> error = obstacle(message.size(), deadline);
     if (!error && !enqueue({.kind = FrameKind::kRequest,
                             .method = method,
                             .call = calls_.next_id(),
-                            .payload = std::move(parcel.head)},
-                           Urgency::kNormal, std::move(parcel.body))) {
+                            .payload = std::move(message.head)},
+                           Urgency::kNormal, std::move(message.body))) {
         error = Error{Code::kUnavailable, "too many bytes queued to this node"};
     }
-    if (error) return Calls::refused(std::move(*error));
-    Calls::PendingPtr pending = calls_.add(deadline);
+    if (error) return PendingCalls::refused(std::move(*error));
+    PendingCalls::PendingPtr pending = calls_.add(deadline);
     if (deadline < alarm_) {
         alarm_ = deadline;
         start("rpc deadline", wake_at(deadline));
@@ -167,7 +169,7 @@ bool Connection::post(Method method, std::string payload) {
 void Connection::keep_alive() {
     const runtime::Time now = clock().now();
     const ConnectionLimits& limits = endpoint_->limits;
-    if (state_ == State::kGreeting && now >= greet_until_) {
+    if (state_ == State::kHandshaking && now >= handshake_deadline_) {
         end(Error{Code::kTimeout, "the peer did not greet in time"});
     }
     if (state_ != State::kOpen) return;
@@ -176,9 +178,9 @@ void Connection::keep_alive() {
                            (is_retired || now >= called_ + limits.unused_after);
     if (is_unused || now >= retire_at_) {
         end(Error{Code::kUnavailable, "the connection is not used any more"});
-    } else if (now >= heard_ + limits.dead_after) {
+    } else if (now >= last_received_ + limits.dead_after) {
         end(Error{Code::kTimeout, "nothing was heard of the peer for too long"});
-    } else if (now >= std::max(heard_, pinged_) + limits.ping_after) {
+    } else if (now >= std::max(last_received_, pinged_) + limits.ping_after) {
         pinged_ = now;
         (void)enqueue({.kind = FrameKind::kPing}, Urgency::kUrgent);
     }

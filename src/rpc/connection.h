@@ -10,7 +10,8 @@
 // - All queues are bounded. What does not fit is rejected at once.
 // - Corrupt bytes, an unknown frame, or a peer that is silent for too long end the connection. An
 //   ended connection is never reopened.
-// - On the lane for shard data (Lane::kBodies), requests and responses are `Parcel` values. One
+// - On the lane for shard data (Lane::kBodies), requests and responses are `SplitMessage` values.
+// One
 //   Connection performs the handshake and hands the stream over to another, which serves it.
 //
 // A Connection runs on one event loop. Create it as a shared_ptr, and keep it until run() ends.
@@ -26,10 +27,10 @@
 #include <utility>
 #include <vector>
 
-#include "rpc/calls.h"
 #include "rpc/frame.h"
 #include "rpc/handler.h"
 #include "rpc/hello.h"
+#include "rpc/pending_calls.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
 
@@ -47,7 +48,7 @@ struct ConnectionLimits {
     std::size_t max_served = 1024;
     std::size_t max_served_bytes = 64UL * 1024 * 1024;
     // The timeout of the handshake, counted from when the stream is connected.
-    runtime::Micros greet_within = std::chrono::seconds(5);
+    runtime::Micros handshake_timeout = std::chrono::seconds(5);
     // A silent peer is pinged every `ping_after`, and counts as dead after `dead_after`.
     runtime::Micros ping_after = std::chrono::seconds(1);
     runtime::Micros dead_after = std::chrono::seconds(5);
@@ -56,7 +57,7 @@ struct ConnectionLimits {
 };
 
 // A connection for shard data whose handshake is done, on its way to an I/O loop.
-struct Greeted {
+struct HandshakenStream {
     StreamPtr stream;
     FrameReader reader;
     base::NodeId peer;
@@ -64,14 +65,14 @@ struct Greeted {
 };
 // Receives such connections. If it has no capacity, the connection is refused during the handshake,
 // before a request can be lost on it.
-struct BodyTaker {
+struct BodyConnectionSink {
     std::function<bool()> has_room{};
-    std::function<void(Greeted)> take{};
+    std::function<void(HandshakenStream)> take{};
 };
 
 // The identity and the settings of the local node. Shared by all of its connections, and must
 // outlive them.
-struct Endpoint {
+struct LocalEndpoint {
     runtime::World* world = nullptr;
     Handler* handler = nullptr;
     base::ClusterId cluster;
@@ -82,7 +83,7 @@ struct Endpoint {
     std::function<Result<base::NodeId>(runtime::Stream&, const Hello&)> verify{};
     ConnectionLimits limits{};
     // Returns what a Hello says about the node that is being dialled. May be unset.
-    std::function<std::optional<Sought>(const base::NodeId&)> describe{};
+    std::function<std::optional<DialTarget>(const base::NodeId&)> describe{};
     // This node's recovery epoch. If unset, the node has never been through a recovery.
     std::function<Epoch()> epoch{};
     std::function<Provenance()> provenance{};
@@ -97,10 +98,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   public:
     // `expected` is the node that we dialled, or nullopt for an accepted connection, whose lane the
     // peer chooses. `on_end` is called once, when the connection ends.
-    Connection(const Endpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
-               std::function<void(Connection*)> on_end, BodyTaker taker = {});
+    Connection(const LocalEndpoint* endpoint, Lane lane, std::optional<base::NodeId> expected,
+               std::function<void(Connection*)> on_end, BodyConnectionSink sink = {});
     // Takes over a connection whose handshake is done. Call go_on() for it, and not run().
-    Connection(const Endpoint* endpoint, Greeted greeted);
+    Connection(const LocalEndpoint* endpoint, HandshakenStream handshaken);
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
     ~Connection();
@@ -120,8 +121,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
     runtime::Task<Result<std::string>> call(Method method, std::string payload,
                                             runtime::Time deadline);
     // The same on the lane for bodies.
-    runtime::Task<Result<base::Parcel>> call_with_body(Method method, base::Parcel parcel,
-                                                       runtime::Time deadline);
+    runtime::Task<Result<base::SplitMessage>> call_with_body(Method method,
+                                                             base::SplitMessage message,
+                                                             runtime::Time deadline);
     // Sends a one-way message. Returns false, and drops it, if the queue is full or the connection
     // has ended.
     bool post(Method method, std::string payload);
@@ -144,7 +146,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] std::size_t queued_bytes() const { return queued_bytes_; }
 
   private:
-    enum class State : std::uint8_t { kDialling, kGreeting, kOpen, kEnded };
+    enum class State : std::uint8_t { kDialling, kHandshaking, kOpen, kEnded };
     enum class Urgency : std::uint8_t { kNormal, kUrgent };
     struct Outgoing {
         FrameHeaderBytes header;
@@ -158,7 +160,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     void start(const char* name, runtime::Task<void> task);
     runtime::Task<void> serve_open();
     runtime::Task<void> wind_up();
-    Calls::PendingPtr begin_call(Method method, base::Parcel parcel, runtime::Time deadline);
+    PendingCalls::PendingPtr begin_call(Method method, base::SplitMessage message,
+                                        runtime::Time deadline);
     [[nodiscard]] std::optional<Error> obstacle(std::size_t bytes, runtime::Time deadline) const;
     void keep_alive();
     runtime::Task<void> watch();
@@ -166,7 +169,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     bool enqueue(Frame frame, Urgency urgency, base::Buffer body = {});
 
     // connection_serve.cc: reading and writing the stream.
-    runtime::Task<Result<void>> greet();
+    runtime::Task<Result<void>> handshake();
     Result<void> check(const Frame& frame);
     runtime::Task<void> refuse(Error why);
     runtime::Task<Result<Frame>> read_frame();
@@ -178,14 +181,14 @@ class Connection : public std::enable_shared_from_this<Connection> {
     Result<void> handle_answer(Frame frame, base::Buffer body);
     Result<void> handle_request(Frame frame, base::Buffer body);
     runtime::Task<void> serve(Frame request, base::Buffer body);
-    void answer(std::uint64_t call, Result<base::Parcel> result);
+    void answer(std::uint64_t call, Result<base::SplitMessage> result);
     void answer_error(std::uint64_t call, const Error& error);
 
-    const Endpoint* endpoint_;
+    const LocalEndpoint* endpoint_;
     Lane lane_;
     std::optional<base::NodeId> expected_;
     std::function<void(Connection*)> on_end_;
-    BodyTaker taker_;
+    BodyConnectionSink sink_;
     State state_ = State::kDialling;
     Error reason_{Code::kUnavailable, ""};
     base::NodeId peer_;
@@ -194,7 +197,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     StreamPtr stream_;
     FrameReader reader_;
 
-    Calls calls_;
+    PendingCalls calls_;
     runtime::Time watch_at_{};  // when watch() runs next; it starts with run()
     runtime::Time alarm_{};     // when calls expire next, not after watch_at_
 
@@ -204,11 +207,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::size_t served_ = 0;
     std::size_t served_bytes_ = 0;
 
-    runtime::Time greet_until_ = runtime::Time::never();
+    runtime::Time handshake_deadline_ = runtime::Time::never();
     runtime::Time opened_at_{};
-    runtime::Time heard_{};   // when the last byte arrived
-    runtime::Time pinged_{};  // when the last ping was queued
-    runtime::Time called_{};  // when our last call began
+    runtime::Time last_received_{};  // when the last byte arrived
+    runtime::Time pinged_{};         // when the last ping was queued
+    runtime::Time called_{};         // when our last call began
     runtime::Time retire_at_ = runtime::Time::never();
 
     runtime::Gate gate_;

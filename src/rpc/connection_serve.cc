@@ -23,7 +23,8 @@ constexpr runtime::Micros kLinger = std::chrono::seconds(1);
 constexpr int kLingerReads = 16;
 
 // `sought`: the node that was dialled.
-Hello hello_of(const Endpoint& endpoint, Lane lane, const std::optional<base::NodeId>& sought) {
+Hello hello_of(const LocalEndpoint& endpoint, Lane lane,
+               const std::optional<base::NodeId>& sought) {
     Hello hello{endpoint.versions, endpoint.cluster, endpoint.node, lane};
     if (sought && endpoint.describe) hello.sought = endpoint.describe(*sought);
     if (endpoint.epoch) hello.epoch = endpoint.epoch();
@@ -42,7 +43,7 @@ runtime::Task<Result<void>> write_frame(runtime::Stream* stream, Frame frame) {
 }  // namespace
 
 // Who dialled speaks first.
-runtime::Task<Result<void>> Connection::greet() {
+runtime::Task<Result<void>> Connection::handshake() {
     const bool dialled = expected_.has_value();
     if (dialled) {
         Frame hello{.kind = FrameKind::kHello,
@@ -78,7 +79,8 @@ runtime::Task<Result<void>> Connection::greet() {
 Result<void> Connection::check(const Frame& frame) {
     if (frame.kind != FrameKind::kHello) return fail(Code::kCorrupt, "the peer does not greet");
     TRY_ASSIGN(const Hello hello, decode_hello(frame.payload));
-    if (!expected_ && hello.cluster != endpoint_->cluster) endpoint_->handler->on_stranger(hello);
+    if (!expected_ && hello.cluster != endpoint_->cluster)
+        endpoint_->handler->on_foreign_cluster(hello);
     const Hello ours = hello_of(*endpoint_, lane_, expected_);
     TRY_ASSIGN(version_, agree(ours, hello));
     TRY_ASSIGN(const base::NodeId verified, endpoint_->verify(*stream_, hello));
@@ -96,7 +98,7 @@ Result<void> Connection::check(const Frame& frame) {
     // Check the recovery epoch first: a node that was removed in another epoch may still be a
     // member in this one.
     const bool is_admitted = endpoint_->handler->admits(verified);
-    if (is_admitted) endpoint_->handler->on_greeting(hello);
+    if (is_admitted) endpoint_->handler->on_hello(hello);
     is_other_epoch_ =
         !is_same_epoch(ours.epoch, hello.epoch) && !base::planted(base::Bug::kOldEpochAdmitted);
     if (is_other_epoch_) {
@@ -108,7 +110,7 @@ Result<void> Connection::check(const Frame& frame) {
         return fail(Code::kDenied,
                     fmt::format("node {} is not admitted to the cluster", verified.hex()));
     }
-    if (hello.lane == Lane::kBodies && !(taker_.has_room && taker_.has_room())) {
+    if (hello.lane == Lane::kBodies && !(sink_.has_room && sink_.has_room())) {
         return fail(Code::kUnavailable, "no more connections for bodies are taken");
     }
     peer_ = verified;
@@ -141,7 +143,7 @@ runtime::Task<Result<Frame>> Connection::read_frame() {
         CO_TRY_ASSIGN(auto n, co_await stream_->read_some(room));
         if (n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
         reader_.received(n);
-        heard_ = clock().now();
+        last_received_ = clock().now();
     }
     co_return std::unexpected(reason_);
 }
@@ -156,7 +158,7 @@ runtime::Task<Result<base::Buffer>> Connection::read_body(Frame* frame) {
         CO_TRY_ASSIGN(auto n, co_await stream_->read_some(missing));
         if (n == 0) co_return fail(Code::kClosed, "the peer closed the connection");
         missing = missing.subspan(n);
-        heard_ = clock().now();
+        last_received_ = clock().now();
     }
     co_return body;
 }
@@ -254,7 +256,7 @@ Result<void> Connection::handle_answer(Frame frame, base::Buffer body) {
         return fail(Code::kCorrupt, "an answer to a call that was never made");
     }
     if (frame.kind == FrameKind::kAnswer) {
-        calls_.settle(frame.call, base::Parcel{std::move(frame.payload), std::move(body)});
+        calls_.settle(frame.call, base::SplitMessage{std::move(frame.payload), std::move(body)});
         return {};
     }
     TRY_ASSIGN(Error error, decode_error(frame.payload));
@@ -281,20 +283,20 @@ Result<void> Connection::handle_request(Frame frame, base::Buffer body) {
 runtime::Task<void> Connection::serve(Frame request, base::Buffer body) {
     const std::size_t bytes = request.payload.size() + body.size();
     Handler* const handler = endpoint_->handler;
-    Result<base::Parcel> result;
+    Result<base::SplitMessage> result;
     if (lane_ == Lane::kBodies) {
-        base::Parcel parcel{std::move(request.payload), std::move(body)};
-        result = co_await handler->on_parcel(peer_, request.method, std::move(parcel));
+        base::SplitMessage message{std::move(request.payload), std::move(body)};
+        result = co_await handler->on_call_with_body(peer_, request.method, std::move(message));
     } else {
         auto text = co_await handler->on_call(peer_, request.method, std::move(request.payload));
-        result = base::as_parcel(std::move(text));
+        result = base::as_split_message(std::move(text));
     }
     --served_;
     served_bytes_ -= bytes;
     if (!has_ended()) answer(request.call, std::move(result));
 }
 
-void Connection::answer(std::uint64_t call, Result<base::Parcel> result) {
+void Connection::answer(std::uint64_t call, Result<base::SplitMessage> result) {
     if (!result) {
         answer_error(call, result.error());
         return;

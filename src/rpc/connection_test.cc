@@ -120,7 +120,7 @@ TEST_F(RpcConnection, PostsArriveInOrder) {
 }
 
 TEST_F(RpcConnection, CallsInFlightAreBounded) {
-    Node& a = node(1, [](Endpoint* e) { e->limits.max_calls = 3; });
+    Node& a = node(1, [](LocalEndpoint* e) { e->limits.max_calls = 3; });
     Node& b = node(2);
     for (int i = 0; i < 4; ++i) ask(a.call(b, kHold, std::to_string(i)));
     const Time began = world.clock.now();
@@ -136,7 +136,7 @@ TEST_F(RpcConnection, CallsInFlightAreBounded) {
 
 TEST_F(RpcConnection, RequestsBeingServedAreBounded) {
     Node& a = node(1);
-    Node& b = node(2, [](Endpoint* e) {
+    Node& b = node(2, [](LocalEndpoint* e) {
         e->limits.max_served = 2;
         e->limits.max_served_bytes = 1000;
     });
@@ -151,7 +151,7 @@ TEST_F(RpcConnection, RequestsBeingServedAreBounded) {
 }
 
 TEST_F(RpcConnection, QueuedBytesAreBounded) {
-    Node& a = node(1, [](Endpoint* e) { e->limits.max_queued_bytes = 3'000'000; });
+    Node& a = node(1, [](LocalEndpoint* e) { e->limits.max_queued_bytes = 3'000'000; });
     Raw raw{.bytes = hello_frame(9), .reads = false};
     listen_raw(&raw);
     int taken = 0;
@@ -173,7 +173,7 @@ TEST_F(RpcConnection, QueuedBytesAreBounded) {
 }
 
 TEST_F(RpcConnection, PeerThatNeverReadsAnswersIsCutOff) {
-    Node& a = node(1, [](Endpoint* e) { e->limits.max_queued_bytes = 1'000'000; });
+    Node& a = node(1, [](LocalEndpoint* e) { e->limits.max_queued_bytes = 1'000'000; });
     Raw raw{.bytes = hello_frame(2), .reads = false};
     for (int i = 1; i <= 5000; ++i) {
         raw.bytes += encode_frame({.kind = FrameKind::kRequest,
@@ -209,7 +209,7 @@ TEST_F(RpcConnection, IdleConnectionsAreKeptAliveAndSilentOnesClosed) {
 }
 
 TEST_F(RpcConnection, OtherClustersAndVersionsAreToldWhy) {
-    Node& a = node(1, [](Endpoint* e) { e->versions = {2, 3}; });
+    Node& a = node(1, [](LocalEndpoint* e) { e->versions = {2, 3}; });
     Error error = refusal(told(a, hello_frame(2, 7, {2, 3})));
     EXPECT_EQ(error.code, Code::kDenied);
     EXPECT_NE(error.context.find("belongs to cluster " + cluster_id(1).hex()), std::string::npos);
@@ -229,7 +229,7 @@ TEST_F(RpcConnection, OtherClustersAndVersionsAreToldWhy) {
 }
 
 TEST_F(RpcConnection, ClaimsMustBeWhatTheTransportVerified) {
-    Node& a = node(1, [](Endpoint* e) {
+    Node& a = node(1, [](LocalEndpoint* e) {
         e->verify = [](runtime::Stream&, const Hello& hello) -> Result<NodeId> {
             if (hello.node == node_id(4)) return fail(Code::kDenied, "no certificate");
             return node_id(3);

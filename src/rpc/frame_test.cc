@@ -64,7 +64,7 @@ TEST(RpcFrame, GoldenHello) {
 
 TEST(RpcFrame, GoldenHelloWithWhomItIsFor) {
     Hello hello{{1, 3}, {}, {}, Lane::kControl};
-    hello.sought = Sought{{}, "sixteen letters.", "n3"};
+    hello.sought = DialTarget{{}, "sixteen letters.", "n3"};
     hello.sought->node.raw.fill(std::byte{0x55});
     const std::string bytes = encode_hello(hello);
     EXPECT_EQ(base::hex_encode(base::as_bytes(std::string_view(bytes).substr(37))),

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "base/ids.h"
-#include "base/parcel.h"
 #include "base/result.h"
+#include "base/split_message.h"
 #include "runtime/task.h"
 
 namespace hamster::rpc {
@@ -35,8 +35,8 @@ class Handler {
     virtual runtime::Task<Result<std::string>> on_call(base::NodeId from, Method method,
                                                        std::string payload) = 0;
     // The same on the lane for bodies. A body is at most kMaxBody.
-    virtual runtime::Task<Result<base::Parcel>> on_parcel(base::NodeId /*from*/, Method /*method*/,
-                                                          base::Parcel /*parcel*/) {
+    virtual runtime::Task<Result<base::SplitMessage>> on_call_with_body(
+        base::NodeId /*from*/, Method /*method*/, base::SplitMessage /*parcel*/) {
         co_return fail(Code::kUnsupported, "no bodies are taken here");
     }
     // Receives a one-way message. Such messages may be lost, and may be reordered between two
@@ -46,14 +46,14 @@ class Handler {
     // every request and one-way message in either direction.
     virtual bool admits(base::NodeId node) = 0;
     // A connection with the node has opened, in either direction. Must not block.
-    virtual void on_met(base::NodeId /*node*/) {}
+    virtual void on_connected(base::NodeId /*node*/) {}
     // A connection with the node has ended, or could not be opened. Must not block.
-    virtual void on_cut(base::NodeId /*node*/) {}
+    virtual void on_disconnected(base::NodeId /*node*/) {}
     // An admitted node has sent its Hello, even if its recovery epoch differs from ours. Must not
     // block.
-    virtual void on_greeting(const Hello& /*hello*/) {}
+    virtual void on_hello(const Hello& /*hello*/) {}
     // A node of another cluster has dialled us. Its Hello is not authenticated. Must not block.
-    virtual void on_stranger(const Hello& /*hello*/) {}
+    virtual void on_foreign_cluster(const Hello& /*hello*/) {}
 };
 
 }  // namespace hamster::rpc

@@ -76,7 +76,7 @@ Reason reason_on_wire(std::string_view text) {
     if (text == "the token is of another cluster" || text.contains(" belongs to cluster "))
         return Reason::kOtherCluster;
     if (text.contains("writers wait until a node has caught up")) return Reason::kWritersWait;
-    return text.contains(runtime::kCutOffWords) ? Reason::kDriveCutOff : Reason::kNone;
+    return text.contains(runtime::kCutOffPhrase) ? Reason::kDriveCutOff : Reason::kNone;
 }
 
 }  // namespace
@@ -94,8 +94,8 @@ std::string encode_hello(const Hello& hello) {
     out += hello.node.view();
     out.push_back(static_cast<char>(hello.lane));
     if (hello.sought) {
-        HAMSTER_ASSERT(hello.sought->mark.size() == Sought::kMarkBytes);
-        HAMSTER_ASSERT(hello.sought->name.size() <= Sought::kMaxName);
+        HAMSTER_ASSERT(hello.sought->mark.size() == DialTarget::kMarkBytes);
+        HAMSTER_ASSERT(hello.sought->name.size() <= DialTarget::kMaxName);
         out += hello.sought->node.view();
         out += hello.sought->mark;
         out.push_back(static_cast<char>(hello.sought->name.size()));
@@ -118,13 +118,13 @@ std::string encode_hello(const Hello& hello) {
 }
 
 // Nullopt: there is none, or it cannot be read. Nothing depends on it.
-static std::optional<Sought> decode_sought(std::string_view rest) {
+static std::optional<DialTarget> decode_sought(std::string_view rest) {
     if (rest.size() < kSoughtBytes) return std::nullopt;
     const std::size_t length = static_cast<unsigned char>(rest[kSoughtBytes - 1]);
-    if (length > Sought::kMaxName || rest.size() < kSoughtBytes + length) return std::nullopt;
-    return Sought{base::NodeId::from_bytes(rest.substr(0, 16)).value(),
-                  std::string(rest.substr(16, Sought::kMarkBytes)),
-                  std::string(rest.substr(kSoughtBytes, length))};
+    if (length > DialTarget::kMaxName || rest.size() < kSoughtBytes + length) return std::nullopt;
+    return DialTarget{base::NodeId::from_bytes(rest.substr(0, 16)).value(),
+                      std::string(rest.substr(16, DialTarget::kMarkBytes)),
+                      std::string(rest.substr(kSoughtBytes, length))};
 }
 
 static Result<Epoch> decode_epoch(std::string_view rest) {

@@ -28,13 +28,13 @@ struct VersionRange {
 // The node that the dialling side expects to reach. A node of another cluster may be at that
 // address. By `mark`, an HMAC that is keyed with the root credentials, that node can tell whether
 // both clusters have the same operator.
-struct Sought {
+struct DialTarget {
     static constexpr std::size_t kMarkBytes = 16;
     static constexpr std::size_t kMaxName = 63;
     base::NodeId node;
     std::string mark;  // kMarkBytes
     std::string name;
-    bool operator==(const Sought&) const = default;
+    bool operator==(const DialTarget&) const = default;
 };
 
 // A node's recovery epoch is the list of the latest disaster recoveries (`hamster recover`) that
@@ -62,8 +62,8 @@ struct Hello {
     base::ClusterId cluster;
     base::NodeId node;
     Lane lane = Lane::kControl;
-    std::optional<Sought> sought = std::nullopt;  // older releases do not send it
-    Epoch epoch{};                                // older releases do not send it
+    std::optional<DialTarget> sought = std::nullopt;  // older releases do not send it
+    Epoch epoch{};                                    // older releases do not send it
     Provenance provenance = Provenance::kOriginal;
     bool operator==(const Hello&) const = default;
 };

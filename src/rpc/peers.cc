@@ -29,7 +29,7 @@ runtime::Task<Result<std::string>> refused(Error error) {
 
 }  // namespace
 
-Peers::Peers(Endpoint endpoint, Dial dial)
+Peers::Peers(LocalEndpoint endpoint, Dial dial)
     : endpoint_(std::move(endpoint)), dial_(std::move(dial)) {}
 
 Peers::~Peers() {
@@ -75,7 +75,8 @@ Result<Peers::ConnectionPtr> Peers::reach(base::NodeId to, Lane lane) {
     return connection;
 }
 
-bool Peers::dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Connection*)> on_end) {
+bool Peers::dial_bodies(base::NodeId to, BodyConnectionSink sink,
+                        std::function<void(Connection*)> on_end) {
     const auto knows_the_lane = [to](const auto& entry) {
         const Connection& other = *entry.second;
         return other.is_open() && other.peer() == to && other.lane() == Lane::kBulk &&
@@ -84,7 +85,7 @@ bool Peers::dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Con
     if (stopping_ || !endpoint_.handler->admits(to)) return false;
     if (std::ranges::none_of(live_, knows_the_lane)) return false;
     run(std::make_shared<Connection>(&endpoint_, Lane::kBodies, to, std::move(on_end),
-                                     std::move(taker)),
+                                     std::move(sink)),
         dial_(to, Lane::kBodies));
     return true;
 }
@@ -135,7 +136,7 @@ void Peers::ended(Connection* connection) {
         LOG_DEBUG("rpc", "a connection of node {} ended: {}", connection->peer().hex(),
                   reason.context);
         const bool is_known = !connection->peer().is_zero();
-        if (!stopping_ && is_known) endpoint_.handler->on_cut(connection->peer());
+        if (!stopping_ && is_known) endpoint_.handler->on_disconnected(connection->peer());
         return;
     }
     Link& link = at->second;
@@ -148,7 +149,7 @@ void Peers::ended(Connection* connection) {
                  reason.context);
     }
     link.trouble = reason;
-    if (!stopping_) endpoint_.handler->on_cut(connection->peer());
+    if (!stopping_) endpoint_.handler->on_disconnected(connection->peer());
 }
 
 runtime::Micros Peers::back_off(int failures) {
@@ -206,7 +207,7 @@ void Peers::serve(StreamPtr stream) {
     ++accepted_;
     const ConnectionPtr connection = std::make_shared<Connection>(
         &endpoint_, Lane::kControl, std::nullopt, [this](Connection* over) { ended(over); },
-        body_taker_);
+        body_sink_);
     run(connection, ready(std::move(stream)));
 }
 

@@ -38,7 +38,7 @@ class Peers {
     using Dial = std::function<runtime::Task<Result<StreamPtr>>(base::NodeId, Lane)>;
 
     // What `endpoint` points to must outlive this.
-    Peers(Endpoint endpoint, Dial dial);
+    Peers(LocalEndpoint endpoint, Dial dial);
     Peers(const Peers&) = delete;
     Peers& operator=(const Peers&) = delete;
     ~Peers();
@@ -63,11 +63,12 @@ class Peers {
     // Takes over a connection that was accepted.
     void serve(StreamPtr stream);
     // Sets the receiver of accepted connections for shard data. Until it is set, they are refused.
-    void accept_bodies(BodyTaker taker) { body_taker_ = std::move(taker); }
-    // Makes one attempt to open a connection for shard data. Calls `taker` if that succeeds, and
+    void accept_bodies(BodyConnectionSink sink) { body_sink_ = std::move(sink); }
+    // Makes one attempt to open a connection for shard data. Calls `sink` if that succeeds, and
     // then `on_end` in either case. Returns false, and calls neither, unless an open bulk
     // connection shows that the node supports that lane.
-    bool dial_bodies(base::NodeId to, BodyTaker taker, std::function<void(Connection*)> on_end);
+    bool dial_bodies(base::NodeId to, BodyConnectionSink sink,
+                     std::function<void(Connection*)> on_end);
     // Closes all connections, and waits for all work in progress, including dials and handlers.
     // Call it once. Nothing is sent or served afterwards.
     runtime::Task<void> stop();
@@ -111,9 +112,9 @@ class Peers {
     void ended(Connection* connection);
     runtime::Micros back_off(int failures);
 
-    Endpoint endpoint_;
+    LocalEndpoint endpoint_;
     Dial dial_;
-    BodyTaker body_taker_;
+    BodyConnectionSink body_sink_;
     std::map<Address, Link> links_;
     std::map<std::uint64_t, ConnectionPtr> live_;  // by age: all whose run() has not ended
     struct Replaced {

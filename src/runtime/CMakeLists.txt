@@ -1,12 +1,12 @@
 hamster_room(runtime
     SOURCES
-        asio_impl.cc beast_impl.cc framed_read.cc lent_stream.cc stop.cc sync.cc task.cc waiter.cc world.cc
+        asio_impl.cc beast_impl.cc framed_read.cc cross_loop_stream.cc stop.cc sync.cc task.cc waiter.cc world.cc
         real/cgroup.cc real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
         real/drives/calls.cc real/drives/devices.cc real/drives/drives.cc real/drives/threads.cc
-        real/drives/deputy.cc real/network.cc real/node_tls.cc real/strays.cc
+        real/drives/hang_watchdog.cc real/network.cc real/node_tls.cc real/ignored_names.cc
         real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
-        real/socket.cc real/space.cc real/supervisor.cc real/text_file.cc real/tls.cc real/tls_context.cc
-        real/tls_outbox.cc real/unix_socket.cc
+        real/socket.cc real/space.cc real/systemd_notifier.cc real/text_file.cc real/tls.cc real/tls_context.cc
+        real/tls_write_buffer.cc real/unix_socket.cc
     DEPS hamster_base ext_cares ext_openssl)
 if(BUILD_TESTING)
     hamster_room(runtime_sim
@@ -18,7 +18,7 @@ endif()
 hamster_test(runtime
     SOURCES
         real/cgroup_test.cc real/drives/devices_test.cc real/drives/drives_test.cc sim/drives_test.cc
-        stop_test.cc sync_test.cc real/stirred_random_test.cc
+        stop_test.cc sync_test.cc real/time_mixed_random_test.cc
         real/disk_test.cc real/network_test.cc real/node_tls_test.cc real/pool_test.cc real/program_test.cc
         sim/disk_test.cc sim/link_test.cc sim/network_test.cc sim/node_stream_test.cc
         sim/pause_test.cc sim/simulator_test.cc)

@@ -11,10 +11,10 @@ namespace hamster::runtime {
 
 // A part of the error's message. RocksDB passes on only the text of an error, so the kv module
 // searches for this phrase to restore the reason.
-inline constexpr const char* kCutOffWords = " is out of use: ";
+inline constexpr const char* kCutOffPhrase = " is out of use: ";
 
 inline std::unexpected<Error> cut_off_error(const std::string& path, const std::string& why) {
-    return fail(Code::kIo, Reason::kDriveCutOff, path + kCutOffWords + why);
+    return fail(Code::kIo, Reason::kDriveCutOff, path + kCutOffPhrase + why);
 }
 
 inline bool is_cut_off_error(const Error& error) {

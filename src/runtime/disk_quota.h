@@ -1,7 +1,7 @@
 // Detects a file system quota that the reported free space does not reflect, such as a btrfs qgroup
-// or a user quota. Such a quota can only be found by trying to allocate space. node::Reserve does
-// that, and caps Disk::space() at what it finds, so that all other code sees an ordinary full disk.
-// May be used from any event loop.
+// or a user quota. Such a quota can only be found by trying to allocate space. node::SpaceReserve
+// does that, and caps Disk::space() at what it finds, so that all other code sees an ordinary full
+// disk. May be used from any event loop.
 #pragma once
 
 #include <algorithm>

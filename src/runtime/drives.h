@@ -18,7 +18,7 @@ namespace hamster::runtime {
 
 // The prefix of Device::name for a ZFS pool whose member disks cannot be determined. Other nodes
 // parse it too.
-inline constexpr std::string_view kUnseenPool = "zfs:";
+inline constexpr std::string_view kUnresolvedPoolPrefix = "zfs:";
 
 // The block device under a directory. A string is empty if its value is unknown.
 struct Device {

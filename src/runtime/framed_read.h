@@ -18,7 +18,7 @@ struct FileRange {
 };
 
 // Where a record lies in a file: three consecutive ranges, beginning at `offset`.
-struct Framing {
+struct RecordLayout {
     std::uint64_t offset = 0;
     std::size_t head_bytes = 0;
     std::size_t payload_bytes = 0;
@@ -29,20 +29,20 @@ struct Framing {
     [[nodiscard]] std::size_t bytes() const { return head_bytes + payload_bytes + tail_bytes; }
 };
 
-struct Framed {
+struct RecordBytes {
     base::Buffer payload;
     std::vector<std::byte> frame;  // the head, then the tail
     std::uint64_t hash = 0;        // XXH3 of the payload
 };
 
 // nullopt if the file ends before the record does. Errors are those of File::read().
-using FramedRead = Result<std::optional<Framed>>;
-Task<FramedRead> read_framed(File* file, Framing framing);
+using FramedRead = Result<std::optional<RecordBytes>>;
+Task<FramedRead> read_framed(File* file, RecordLayout framing);
 
 // A File that may implement read_framed() more cheaply than through read().
 class FramingFile : public File {
   public:
-    virtual Task<FramedRead> read_framed(Framing framing) = 0;
+    virtual Task<FramedRead> read_framed(RecordLayout framing) = 0;
     [[nodiscard]] virtual bool is_on_slow_device() const = 0;
 };
 // Whether timed writes on the file's drive take as long as on a hard disk. Returns nullopt if the
@@ -50,7 +50,7 @@ class FramingFile : public File {
 std::optional<bool> is_on_slow_device(const File* file);
 // For implementations of `FramingFile`: the fallback through File::read(), and the step that splits
 // the bytes that were read.
-Task<FramedRead> read_and_unframe(File* file, Framing framing);
-std::optional<Framed> unframe(base::Buffer all, Framing framing);
+Task<FramedRead> read_and_unframe(File* file, RecordLayout framing);
+std::optional<RecordBytes> unframe(base::Buffer all, RecordLayout framing);
 
 }  // namespace hamster::runtime

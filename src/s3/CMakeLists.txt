@@ -1,6 +1,6 @@
 hamster_room(s3
     SOURCES
-        audit/caller.cc audit/notes.cc
+        audit/caller.cc audit/records.cc
         auth/access_check.cc auth/acl.cc auth/auth_header.cc auth/authenticator.cc auth/authorize.cc
         auth/built_in_policies.cc auth/denial.cc auth/explain_access.cc auth/fact_sources.cc auth/payload.cc
         auth/permission.cc auth/policy_cache.cc auth/post_policy.cc auth/principals.cc auth/proxy_changes.cc
@@ -12,14 +12,14 @@ hamster_room(s3
         front/cross_origin.cc front/digest_lane.cc front/forwarded.cc front/operations.cc
         front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
-        front/places.cc front/session.cc front/session_endless.cc front/session_visit.cc
+        front/connection_limiter.cc front/session.cc front/session_endless.cc front/session_endpoint.cc
         minio/advice.cc minio/extensions.cc minio/first_slash.cc minio/routes.cc minio/usable_buckets.cc
-        ops/access.cc ops/acl.cc ops/answer.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
+        ops/access.cc ops/acl.cc ops/commit.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
         ops/sharing_errors.cc
         ops/foreign/open_access.cc ops/foreign/replica_health.cc
-        ops/foreign/batons.cc ops/foreign/intake.cc ops/foreign/judging.cc ops/foreign/replicas.cc
+        ops/foreign/fencing_tokens.cc ops/foreign/foreign_version_writer.cc ops/foreign/validation.cc ops/foreign/replicas.cc
         ops/foreign/publishing_tags.cc ops/foreign/site_replicas.cc
         ops/foreign/site_messages.cc
         ops/bucket/bucket_website.cc
@@ -30,7 +30,7 @@ hamster_room(s3
         ops/bucket/bucket_setting.cc ops/bucket/setting_sizes.cc ops/bucket/bucket_tagging.cc ops/bucket/bucket_versioning.cc
         ops/bucket/create_bucket.cc ops/bucket/delete_bucket.cc ops/bucket/get_bucket_acl.cc
         ops/bucket/get_bucket_location.cc ops/bucket/head_bucket.cc ops/bucket/lifecycle_forms.cc ops/bucket/lifecycle_xml.cc
-        ops/bucket/public_access.cc ops/bucket/unset_setting.cc
+        ops/bucket/public_access.cc ops/bucket/unsupported_setting.cc
         ops/listing/list_buckets.cc ops/listing/list_multipart_uploads.cc ops/listing/list_object_versions.cc
         ops/listing/list_objects.cc ops/listing/list_objects_v2.cc ops/listing/list_parts.cc
         ops/listing/listed_metadata.cc ops/listing/listing.cc ops/listing/object_listing.cc
@@ -43,7 +43,7 @@ hamster_room(s3
         ops/object/object_lock.cc ops/object/post_object.cc ops/object/put_object.cc
         ops/object/put_object_tagging.cc ops/object/read_object.cc
         trace/entry.cc trace/lookups.cc trace/reason.cc trace/trace.cc
-        website/redirect.cc website/serve.cc website/visit.cc
+        website/redirect.cc website/serve.cc website/browser_request.cc
         wire/aws_chunked_source.cc wire/aws_chunks.cc wire/checksum_names.cc wire/error.cc wire/form_fields.cc
         wire/form_reader.cc wire/http_body.cc wire/http_parser.cc wire/reply.cc wire/reply_head.cc
         wire/rfc2047.cc wire/transfer_chunks.cc wire/xml.cc
@@ -57,7 +57,7 @@ hamster_test(s3
         events/event_json_test.cc events/listening_test.cc events/rules_test.cc
         front/access_log_test.cc front/admission_test.cc front/bucket_traffic_test.cc
         front/digest_lane_test.cc front/forwarded_test.cc front/operations_test.cc front/route_test.cc
-        front/places_test.cc front/spread_test.cc front/session_flow_test.cc front/session_test.cc
+        front/connection_limiter_test.cc front/connection_balancer_test.cc front/session_flow_test.cc front/session_test.cc
         ops/foreign/publishing_tags_test.cc
         ops/commit_test.cc ops/end_to_end_test.cc ops/reading_test.cc ops/writing_test.cc
         ops/bucket/replication_xml_test.cc ops/listing/listing_test.cc

@@ -1,5 +1,5 @@
 hamster_room(s3client
-    SOURCES answers.cc client.cc listings.cc objects.cc
+    SOURCES responses.cc client.cc listings.cc objects.cc
     DEPS hamster_s3 hamster_http ext_pugixml)
-hamster_test(s3client SOURCES answers_test.cc client_test.cc listings_test.cc objects_test.cc)
+hamster_test(s3client SOURCES responses_test.cc client_test.cc listings_test.cc objects_test.cc)
 hamster_fuzz(s3client SOURCE answers_fuzz.cc DEPS hamster_s3client)

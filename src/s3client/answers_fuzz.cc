@@ -4,8 +4,8 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "meta/schema/object_lock.h"
-#include "s3client/answers.h"
 #include "s3client/listings.h"
+#include "s3client/responses.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace hamster;
@@ -13,14 +13,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const unsigned status : {301U, 403U}) {
         http::Head head;
         head.status = status;
-        const std::string text = s3client::failure_in(head, body).text();
+        const std::string text = s3client::parse_failure(head, body).text();
         HAMSTER_ASSERT(base::is_valid_utf8(text) && !text.contains('\n'));
     }
     if (const auto lock = s3client::lock_in(body).value_or(std::nullopt)) {
         HAMSTER_ASSERT(meta::is_valid(*lock));
     }
     for (const bool has_versions : {true, false}) {
-        (void)s3client::versions_in(body, {.has_versions = has_versions});
+        (void)s3client::parse_version_page(body, {.has_versions = has_versions});
     }
     return 0;
 }

@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/digest.h"
 #include "s3/ops/lock_headers.h"
 
@@ -101,9 +101,9 @@ http::Request Client::signed_request(const Call& call, const std::string& region
     if (call.accepts_gzip) request.headers.emplace_back("accept-encoding", "gzip");
     request.body = call.body;
     request.source = call.source;
-    request.is_repeatable = call.is_repeatable;
+    request.is_idempotent = call.is_idempotent;
     request.deadline = call.deadline;
-    request.patience = store_.patience;
+    request.step_timeout = store_.step_timeout;
     return request;
 }
 
@@ -124,7 +124,7 @@ Task<Outcome<http::Response>> Client::open_in(const Call* call, std::string regi
     const auto body = co_await rest_of_answer(&*response, kMaxAnswerBytes);
     // Without its error code, a permanent rejection cannot be told from a transient one.
     CO_TRY(body);
-    Failure failure = failure_in(response->head(), *body);
+    Failure failure = parse_failure(response->head(), *body);
     if (call->method == "HEAD" && failure.status / 100 == 4) {
         failure.code = one_line(response->head().find("x-minio-error-code").value_or(""));
         failure.message.clear();

@@ -12,7 +12,7 @@
 #include "http/client.h"
 #include "proto/records.pb.h"
 #include "s3/auth/sigv4.h"
-#include "s3client/answers.h"
+#include "s3client/responses.h"
 
 namespace hamster::s3client {
 
@@ -22,7 +22,7 @@ struct Store {
     s3::SigningIdentity identity = {};
     bool is_virtual_hosted = false;  // the bucket is in the name of the host, not in the path
     // The timeout of each step of a request.
-    runtime::Micros patience = std::chrono::seconds(30);
+    runtime::Micros step_timeout = std::chrono::seconds(30);
     bool finds_region = true;        // false: another region is a Failure that names it
     std::string session_token = {};  // of temporary keys
     std::string how_to_renew = {};   // advice on renewing them, added to errors
@@ -47,8 +47,8 @@ struct Call {
     // Instead of `body`; outlives the call. It is not signed: send its content-md5.
     http::BodySource* source = nullptr;
     // If false, it is never sent twice; for example a PUT that creates a new version each time.
-    bool is_repeatable = true;
-    runtime::Time deadline = runtime::Time::never();  // each step has Store::patience anyway
+    bool is_idempotent = true;
+    runtime::Time deadline = runtime::Time::never();  // each step has Store::step_timeout anyway
     std::size_t max_answer_bytes = 16U << 20U;        // of ask()
     bool accepts_gzip = false;  // else Google and Cloudflare unpack what is stored with gzip
 };

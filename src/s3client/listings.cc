@@ -9,9 +9,9 @@
 #include <tuple>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::s3client {
 
@@ -204,7 +204,7 @@ Task<Outcome<VersionPage>> list_generations(Client* client, Listing listing) {
         Call call = call_to_list(listing);
         call.headers.push_back({"x-amz-interop-list-objects-format", "enabled"});
         CO_TRY_ASSIGN(const auto answer, co_await client->ask(std::move(call)));
-        CO_TRY_ASSIGN(VersionPage page, versions_in(answer.body, listing));
+        CO_TRY_ASSIGN(VersionPage page, parse_version_page(answer.body, listing));
         std::erase_if(page.versions, [&after](const auto& one) { return one.key == after; });
         std::ranges::move(page.versions, std::back_inserter(all));
         has_more = page.is_truncated;
@@ -259,7 +259,7 @@ Task<Outcome<ListedBuckets>> list_buckets(Client* client) {
     co_return buckets;
 }
 
-Outcome<VersionPage> versions_in(std::string_view body, const Listing& listing) {
+Outcome<VersionPage> parse_version_page(std::string_view body, const Listing& listing) {
     pugi::xml_document document;
     const pugi::xml_node root = root_of_listing(body, &document);
     const std::string_view name = root.name();
@@ -305,7 +305,7 @@ Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing) {
     if (!listing.has_versions || !client->lists_as_google) {
         Call call = call_to_list(listing);
         CO_TRY_ASSIGN(const auto answer, co_await client->ask(std::move(call)));
-        auto page = versions_in(answer.body, listing);
+        auto page = parse_version_page(answer.body, listing);
         if (page || !page.error().is_unsupported()) co_return page;
     }
     auto page = co_await list_generations(client, std::move(listing));

@@ -52,6 +52,6 @@ struct VersionPage {
 // A page that makes no progress, or whose keys are out of order, is a Failure.
 runtime::Task<Outcome<VersionPage>> list_versions(Client* client, Listing listing);
 // Parses one page for list_versions(). Pure.
-Outcome<VersionPage> versions_in(std::string_view body, const Listing& listing);
+Outcome<VersionPage> parse_version_page(std::string_view body, const Listing& listing);
 
 }  // namespace hamster::s3client

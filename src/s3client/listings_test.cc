@@ -14,7 +14,7 @@ std::string entry(std::string_view kind, std::string_view key, std::string_view 
         kind, key, id, second, is_latest);
 }
 Outcome<VersionPage> page_of(const std::string& inside, const Listing& listing = {}) {
-    return versions_in("<ListVersionsResult>" + inside + "</ListVersionsResult>", listing);
+    return parse_version_page("<ListVersionsResult>" + inside + "</ListVersionsResult>", listing);
 }
 std::string ids_of(const std::string& inside) {
     const VersionPage page = page_of(inside).value();
@@ -60,8 +60,8 @@ TEST(StoreListings, APageMustBeInOrderAndGetFurther) {
     const ListPosition next = page_of(more).value().next;
     EXPECT_EQ(next.key, "a");
     EXPECT_FALSE(page_of(more, {.after = next}));
-    EXPECT_TRUE(versions_in("<ListBucketResult/>", {}).error().is_unsupported());
-    EXPECT_FALSE(versions_in("<html/>", {}));
+    EXPECT_TRUE(parse_version_page("<ListBucketResult/>", {}).error().is_unsupported());
+    EXPECT_FALSE(parse_version_page("<html/>", {}));
 }
 
 }  // namespace

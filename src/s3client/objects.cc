@@ -9,9 +9,9 @@
 #include <ranges>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/lock_headers.h"
@@ -38,7 +38,7 @@ std::unexpected<Failure> unreadable(const http::Head& head, std::string_view wha
                 .message = fmt::format("the {} of the version cannot be read", what)});
 }
 
-Outcome<> read_extent(const http::Head& head, Described* out) {
+Outcome<> read_extent(const http::Head& head, VersionInfo* out) {
     constexpr std::string_view kEtagOfNothing = "d41d8cd98f00b204e9800998ecf8427e";
     constexpr std::string_view kUnit = "bytes ";
     const std::string_view range = field_of(head, "content-range");
@@ -71,7 +71,7 @@ Outcome<> read_extent(const http::Head& head, Described* out) {
     return {};
 }
 
-void read_checksum(const http::Head& head, Described* out) {
+void read_checksum(const http::Head& head, VersionInfo* out) {
     const std::string_view type = field_of(head, "x-amz-checksum-type");
     for (const auto algorithm : s3::kChecksumAlgorithms) {
         const std::string_view text = field_of(head, s3::checksum_header(algorithm));
@@ -125,13 +125,13 @@ std::vector<s3::Header> fields_of(const http::Head& head, bool (*is_wanted)(std:
         std::string name = base::lower_case(line.substr(0, colon));
         if (is_wanted(name)) {
             fields.push_back(
-                {std::move(name), std::string(base::without_blanks(line.substr(colon + 1)))});
+                {std::move(name), std::string(base::trim_whitespace(line.substr(colon + 1)))});
         }
     }
     return fields;
 }
 
-void read_more_digests(const http::Head& head, Described* out) {
+void read_more_digests(const http::Head& head, VersionInfo* out) {
     if (out->length != out->version.size()) return;
     const auto add = [out](crypto::DigestKind kind, std::string_view text) {
         std::string value = base::base64_decode(text).value_or("");
@@ -142,7 +142,7 @@ void read_more_digests(const http::Head& head, Described* out) {
     const auto is_of_google = [](std::string_view name) { return name == "x-goog-hash"; };
     for (const s3::Header& field : fields_of(head, is_of_google)) {
         for (const auto piece : std::views::split(field.value, ',')) {
-            const auto hash = base::without_blanks(std::string_view(piece.begin(), piece.end()));
+            const auto hash = base::trim_whitespace(std::string_view(piece.begin(), piece.end()));
             const std::string_view value = hash.substr(hash.find('=') + 1);
             if (hash.starts_with("crc32c=")) add(crypto::DigestKind::kCrc32c, value);
             if (hash.starts_with("md5=")) add(crypto::DigestKind::kMd5, value);
@@ -151,7 +151,7 @@ void read_more_digests(const http::Head& head, Described* out) {
 }
 
 // As our own PUT would store them. What that would refuse is left out, and named.
-void read_stored_headers(const http::Head& head, Described* out) {
+void read_stored_headers(const http::Head& head, VersionInfo* out) {
     constexpr std::size_t kMaxNamed = 20;
     s3::RequestHead put;
     put.headers = fields_of(head, is_stored_field);
@@ -195,7 +195,7 @@ Outcome<> read_locks(const http::Head& head, proto::Version* version) {
     return {};
 }
 
-void read_other_locks(const http::Head& head, Described* out) {
+void read_other_locks(const http::Head& head, VersionInfo* out) {
     const std::string_view hold = field_of(head, "x-amz-object-lock-event-hold");
     out->has_event_hold = !hold.empty() && hold != "OFF";
     for (const s3::Header& field : fields_of(head, is_unknown_lock_field)) {
@@ -242,8 +242,8 @@ Call call_for(std::string method, const VersionName& name) {
     return call;
 }
 
-Outcome<Described> described_in(const http::Head& head) {
-    Described out;
+Outcome<VersionInfo> parse_version_info(const http::Head& head) {
+    VersionInfo out;
     std::string etag(field_of(head, "etag"));
     if (etag.starts_with("W/")) etag.erase(0, 2);
     std::erase(etag, '"');
@@ -265,11 +265,11 @@ Outcome<Described> described_in(const http::Head& head) {
 
 runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource) {
     proto::Version shown;
-    co_return co_await ask_for_lock(client, std::move(name), std::move(subresource), &shown);
+    co_return co_await fetch_lock(client, std::move(name), std::move(subresource), &shown);
 }
 
-runtime::Task<Outcome<bool>> ask_for_lock(Client* client, VersionName name, std::string subresource,
-                                          proto::Version* version) {
+runtime::Task<Outcome<bool>> fetch_lock(Client* client, VersionName name, std::string subresource,
+                                        proto::Version* version) {
     Call call{.bucket = name.bucket, .key = name.key};
     call.query.push_back({std::move(subresource), "", false});
     if (!name.id.empty()) call.query.push_back({"versionId", name.id, true});
@@ -279,7 +279,7 @@ runtime::Task<Outcome<bool>> ask_for_lock(Client* client, VersionName name, std:
     if (answer || answer.error().is_unusable) co_return false;
     const Failure& failure = answer.error();
     if (failure.code == "AccessDenied") co_return true;
-    if (failure.is_passing() || failure.is_key_refused() || failure.status == 403) {
+    if (failure.is_transient() || failure.is_key_refused() || failure.status == 403) {
         co_return std::unexpected(failure);
     }
     co_return false;

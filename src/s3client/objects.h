@@ -21,7 +21,7 @@ struct VersionName {
 // Returns a GET or HEAD of the version that also requests its checksum. The caller may add to it.
 Call call_for(std::string method, const VersionName& name);
 
-struct Described {
+struct VersionInfo {
     // Has size, modified_ms, etag, checksum, headers without tags, retention, legal_hold, and kind
     // and key_id of encryption. The size is that of the whole, also if a part or range was asked
     // for.
@@ -39,15 +39,15 @@ struct Described {
     std::vector<Digest> more_digests = {};  // of the whole, besides its ETag and its checksum
 };
 // Parses the response to such a request. A lock that cannot be parsed is a Failure. Pure.
-Outcome<Described> described_in(const http::Head& head);
+Outcome<VersionInfo> parse_version_info(const http::Head& head);
 
 // Whether the credentials are denied the "tagging", "retention" or "legal-hold" of this version. A
 // store then silently omits them from its responses to GET and HEAD. A Failure may be transient.
 runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource);
 
 // The same for "retention" or "legal-hold". What the store shows is put into `version`.
-runtime::Task<Outcome<bool>> ask_for_lock(Client* client, VersionName name, std::string subresource,
-                                          proto::Version* version);
+runtime::Task<Outcome<bool>> fetch_lock(Client* client, VersionName name, std::string subresource,
+                                        proto::Version* version);
 
 // None if the store has no tags.
 runtime::Task<Outcome<std::vector<proto::Pair>>> tags_of(Client* client, VersionName name);

@@ -5,15 +5,15 @@
 namespace hamster::s3client::objects_test {
 namespace {
 
-Outcome<Described> described_by(const std::string& fields) {
+Outcome<VersionInfo> described_by(const std::string& fields) {
     http::Head head;
     head.status = 200;
     head.fields = "Last-Modified:Sun, 22 Nov 2026 14:43:50 GMT\nETag:\"e-2\"\n" + fields;
-    return described_in(head);
+    return parse_version_info(head);
 }
 
 TEST(StoreObjects, HeadersAreKeptAsAPutWouldKeepThem) {
-    const Described described =
+    const VersionInfo described =
         described_by(
             "Content-Length:0\nX-Amz-Meta-City:=?UTF-8?b?w7w=?=\nx-amz-storage-class:GLACIER\n")
             .value();
@@ -26,7 +26,7 @@ TEST(StoreObjects, HeadersAreKeptAsAPutWouldKeepThem) {
 
 TEST(StoreObjects, TheChecksumOfAPartIsNotThatOfTheWhole) {
     const std::string part = "Content-Range:bytes 5-8/9\nx-amz-mp-parts-count:2\n";
-    const Described described = described_by(part + "x-amz-checksum-crc32:AAAAAA==\n").value();
+    const VersionInfo described = described_by(part + "x-amz-checksum-crc32:AAAAAA==\n").value();
     EXPECT_EQ(described.offset, 5U);
     EXPECT_EQ(described.length, 4U);
     EXPECT_EQ(described.version.size(), 9U);
@@ -40,7 +40,7 @@ TEST(StoreObjects, TheChecksumOfAPartIsNotThatOfTheWhole) {
 TEST(StoreObjects, HalfALockIsAFailureThatDoesNotPass) {
     const auto described = described_by("Content-Length:1\nx-amz-object-lock-mode:COMPLIANCE\n");
     ASSERT_FALSE(described);
-    EXPECT_FALSE(described.error().is_passing());
+    EXPECT_FALSE(described.error().is_transient());
 }
 
 }  // namespace

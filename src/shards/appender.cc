@@ -93,7 +93,7 @@ void SmallLane::seal_active() {
     active_->sealed = true;
     active_->writing = nullptr;
     sealed_.push_back(active_->id);
-    if (active_->live == 0) reclaimer_->note_death();
+    if (active_->live == 0) reclaimer_->note_dead_segment();
     active_ = nullptr;
     ++rollovers_;
 }
@@ -153,7 +153,7 @@ base::Buffer SmallLane::build(const Group& group, const std::vector<Placed>& pla
         header.flags = i == 0 ? kGroupStart : 0;
         header.slot = record.id.slot;
         header.segment = active_->id;
-        header.epoch = active_->epoch;
+        header.generation = active_->generation;
         header.offset = placed[i].offset;
         header.length = static_cast<std::uint32_t>(record.payload.size());
         header.blob = record.id.blob;
@@ -225,12 +225,12 @@ Result<void> SmallLane::commit(const Group& group, const std::vector<Placed>& pl
         Row row;
         row.sequence = placed[i].sequence;
         row.sealed_ms = record.sealed_ms;
-        row.home = {active_->id, placed[i].offset,
-                    static_cast<std::uint32_t>(record.payload.size())};
+        row.commit_record = {active_->id, placed[i].offset,
+                             static_cast<std::uint32_t>(record.payload.size())};
         row.large = record.large;
         change.set(record.id, old, row);
         record.outcome = true;
-        if (old) reclaimer_->note_death();
+        if (old) reclaimer_->note_dead_segment();
     }
     TRY_ASSIGN(auto freed, change.commit());
     sealed_.clear();

@@ -4,7 +4,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
-#include "shards/window.h"
+#include "shards/record_iterator.h"
 
 namespace hamster::shards {
 
@@ -81,7 +81,7 @@ runtime::Task<Result<void>> Compactor::rewrite(SegmentRef segment) {
         LOG_WARN("shards", "segment {} keeps {} bytes that cannot be moved", segment->id,
                  segment->live);
     }
-    reclaimer_->note_death();
+    reclaimer_->note_dead_segment();
     LOG_DEBUG("shards", "compacted segment {}: {} live bytes moved", segment->id,
               before - segment->live);
     co_return Result<void>();
@@ -93,7 +93,9 @@ std::shared_ptr<Append> Compactor::plan_move(const Segment& segment, const Heade
     const ShardId id{header.blob, header.slot};
     if (!row || !*row) return nullptr;
     const Row& current = **row;
-    if (current.home.segment != segment.id || current.home.offset != header.offset) return nullptr;
+    if (current.commit_record.segment != segment.id ||
+        current.commit_record.offset != header.offset)
+        return nullptr;
     std::shared_ptr<Append> move;
     if (current.large) {
         move = make_seal(id, *current.large, current.sealed_ms);
@@ -122,7 +124,7 @@ runtime::Task<Result<void>> Compactor::append_all(Appends appends) {
 }
 
 runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
-    Window window(&core_->files, segment, kSegmentStart, segment->end);
+    RecordIterator window(&core_->files, segment, kSegmentStart, segment->end);
     Appends appends;
     std::size_t bytes = 0;
     for (std::size_t seen = 1;; ++seen) {
@@ -226,7 +228,7 @@ runtime::Task<Result<void>> Compactor::copy_extent(SegmentRef segment, ShardId i
     Result<void> outcome;
     for (std::uint32_t i = 0; i < extent.slices && outcome; ++i) {
         const std::uint32_t stripe = first_stripe + i;
-        const SlicePlace place{segment->id, segment->epoch,
+        const SlicePlace place{segment->id, segment->generation,
                                extent.offset + i * large_span(geometry->slice_bytes),
                                geometry->slice_length(stripe), Lane::kLarge};
         auto read = co_await read_place(segment, place, id, stripe);

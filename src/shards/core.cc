@@ -7,7 +7,7 @@ namespace hamster::shards {
 void Core::note_written(std::uint64_t bytes, runtime::Time begun, std::uint64_t records) {
     const runtime::Time now = world->clock.now();
     meters.wrote(bytes, static_cast<std::uint64_t>((now - begun).count()), records);
-    hang_watch.wrote(now);
+    hang_detector.wrote(now);
 }
 
 bool Core::lies_on_hard_disk() const {

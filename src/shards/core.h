@@ -10,13 +10,13 @@
 #include <string>
 
 #include "runtime/sync.h"
-#include "shards/hang_watch.h"
+#include "shards/hang_detector.h"
 #include "shards/index.h"
-#include "shards/index_tie.h"
-#include "shards/meters.h"
+#include "shards/index_stamp.h"
+#include "shards/resource_share.h"
 #include "shards/segment.h"
-#include "shards/share.h"
-#include "shards/space.h"
+#include "shards/space_tracker.h"
+#include "shards/store_metrics.h"
 
 namespace hamster::shards {
 
@@ -31,7 +31,7 @@ struct Core {
                       world->network,  world->pool},
           index_dir(place.disk != nullptr ? place.dir : dir_in + "/index"),
           tie(place.disk != nullptr && !options_in.is_read_only
-                  ? std::make_unique<IndexTie>(world, dir_in + "/index")
+                  ? std::make_unique<IndexStamp>(world, dir_in + "/index")
                   : nullptr),
           options(options_in),
           meters(metrics),
@@ -46,16 +46,16 @@ struct Core {
     Directory directory;         // of that path
     runtime::World index_world;  // with the disk of `index_dir`
     const std::string index_dir;
-    const std::unique_ptr<IndexTie> tie;  // null: the index lies beside the segments
+    const std::unique_ptr<IndexStamp> tie;  // null: the index lies beside the segments
     const Options options;
-    const Share share = share_of(options, options.stores);
+    const ResourceShare share = share_of(options, options.stores);
     const bool is_rotational = lies_on_hard_disk();
-    Sweep sweep;
-    Meters meters;
-    Files files;
+    ReadAheadTracker sweep;
+    StoreMetrics meters;
+    FileCache files;
     SegmentTable table;
-    Space space;
-    HangWatch hang_watch;
+    SpaceTracker space;
+    HangDetector hang_detector;
     std::unique_ptr<Index> index;  // set by open, then never changed
     runtime::Gate gate;
     runtime::Signal sync_ended;

@@ -40,7 +40,7 @@ struct Node : StoreScene {
         for (std::uint64_t i = 0; i < kShards; ++i) {
             const bool is_whole = read(shard(i)) == pattern(i, kBytes) &&
                                   (i % 2 == 0 || read(shard(i), 1) == pattern(i + 1, kBytes)) &&
-                                  call<void>(store->verify_home(shard(i)));
+                                  call<void>(store->verify_commit_record(shard(i)));
             if (!is_whole) ids.push_back(shard(i));
         }
         return ids;
@@ -154,9 +154,10 @@ TEST(UnreadRange, HasTheseBytesAndGoesWhenTheOperatorSaysSo) {
     const std::string index = node.machine.durable_content(kIndex).value();
     EXPECT_TRUE(index.contains(std::string_view("u\0\0\0\1\0\0\x20\0\0\0\x40\0", 13)));
     std::string value;
-    base::put_be64(
-        value,
-        decode_header(base::as_bytes(node.machine.durable_content(kSmall).value())).value().epoch);
+    base::put_be64(value,
+                   decode_header(base::as_bytes(node.machine.durable_content(kSmall).value()))
+                       .value()
+                       .generation);
     base::put_be32(value, 3);
     EXPECT_TRUE(index.contains(value));
     node.options().accept_lost_segments = true;
@@ -166,7 +167,7 @@ TEST(UnreadRange, HasTheseBytesAndGoesWhenTheOperatorSaysSo) {
     EXPECT_EQ(node.unreadable(), std::vector{shard(0)});
 }
 
-TEST(UnreadRange, NoPayloadPassesForARecordWhileTheEpochIsUnknown) {
+TEST(UnreadRange, NoPayloadPassesForARecordWhileTheGenerationIsUnknown) {
     Header inner;
     inner.segment = 1;
     inner.offset = kSegmentStart + base::kBlock;
@@ -195,7 +196,7 @@ TEST(FullDisk, ASegmentWhoseSyncFoundNoSpaceStillGivesSpaceBack) {
     const SegmentRef segment = core.table.find(2);
     const std::uint64_t before = segment->disk;
     core.poison(segment.get(), {Code::kNoSpace, "sync"});
-    reclaimer.add({{segment->id, segment->epoch, kSegmentStart, base::kBlock}});
+    reclaimer.add({{segment->id, segment->generation, kSegmentStart, base::kBlock}});
     node.run(reclaimer.run());
     EXPECT_EQ(segment->disk, before - base::kBlock);
 }

@@ -5,7 +5,7 @@
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
 #include "shards/reader.h"
-#include "shards/share.h"
+#include "shards/resource_share.h"
 #include "shards/testing/store_scene.h"
 
 namespace hamster::shards {

@@ -135,19 +135,19 @@ TEST(ReadingAhead, ARunEndsWithItsExtent) {
     Row row;
     row.large = Geometry{101 * kSliceBytes + 1, kSliceBytes, {{1, 1, 8192, 100}, {2, 1, 8192, 2}}};
     EXPECT_EQ(locate_run(row, 1, 2), (runtime::FileRange{8192 + kMaxSpan, 3 * kMaxSpan}));
-    EXPECT_EQ(locate_run(row, 0, UINT32_MAX).bytes, Ahead::kLongestRun * kMaxSpan);
+    EXPECT_EQ(locate_run(row, 0, UINT32_MAX).bytes, ReadAhead::kLongestRun * kMaxSpan);
     EXPECT_EQ(locate_run(row, 98, 9).bytes, 2 * kMaxSpan);
     EXPECT_EQ(locate_run(row, 99, 9).bytes, 0U);
     EXPECT_EQ(locate_run(row, 100, 9), (runtime::FileRange{8192, kMaxSpan + base::kBlock}));
 }
 
 TEST(ReadingAhead, OnlyDenseReadsFetchAStretchAndOnce) {
-    Sweep sweep;
+    ReadAheadTracker sweep;
     std::uint64_t bytes = 0;
     for (std::uint64_t i = 0; i < 100; ++i) bytes += sweep.note_read(1, i * (2 << 20)).bytes;
     EXPECT_EQ(bytes, 0U);
     for (std::uint64_t i = 0; i < 100; ++i) bytes += sweep.note_read(2, i * 16'384).bytes;
-    EXPECT_EQ(bytes, 2 * Sweep::kStretchBytes);
+    EXPECT_EQ(bytes, 2 * ReadAheadTracker::kStretchBytes);
 }
 
 }  // namespace

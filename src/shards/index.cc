@@ -92,7 +92,7 @@ constexpr char kLargeRow = 2;
 // Calls `visit(segment, bytes)` for the commit record and for each extent.
 template <class Visit>
 void visit_spans(const Row& row, Visit visit) {
-    visit(row.home.segment, small_span(row.home.length));
+    visit(row.commit_record.segment, small_span(row.commit_record.length));
     if (!row.large) return;
     std::uint64_t stripe = 0;
     for (std::size_t i = 0; i < row.large->extents.size(); ++i) {
@@ -108,9 +108,9 @@ std::string encode_row(const Row& row) {
     std::string out(1, row.large ? kLargeRow : kSingleRow);
     put_varint(out, row.sequence);
     put_varint(out, row.sealed_ms);
-    put_varint(out, row.home.segment);
-    put_varint(out, row.home.offset / 8);
-    put_varint(out, row.home.length);
+    put_varint(out, row.commit_record.segment);
+    put_varint(out, row.commit_record.offset / 8);
+    put_varint(out, row.commit_record.length);
     if (row.large) encode_geometry(out, *row.large);
     return out;
 }
@@ -122,11 +122,11 @@ Result<Row> decode_row(std::string_view in) {
     Row row;
     std::uint32_t units = 0;
     if (!get_varint(in, row.sequence) || !get_varint(in, row.sealed_ms) ||
-        !get_u32(in, row.home.segment) || !get_u32(in, units) || units > UINT32_MAX / 8 ||
-        !get_u32(in, row.home.length) || row.home.length > kSliceBytes) {
+        !get_u32(in, row.commit_record.segment) || !get_u32(in, units) || units > UINT32_MAX / 8 ||
+        !get_u32(in, row.commit_record.length) || row.commit_record.length > kSliceBytes) {
         return damaged("index row");
     }
-    row.home.offset = units * 8;
+    row.commit_record.offset = units * 8;
     if (large) {
         TRY_ASSIGN(row.large, decode_geometry(in));
     }
@@ -137,7 +137,7 @@ Result<Row> decode_row(std::string_view in) {
 std::string encode_segment_row(const SegmentRow& row) {
     std::string out(1, static_cast<char>(row.lane));
     out.push_back(row.sealed ? 1 : 0);
-    base::put_be64(out, row.epoch);
+    base::put_be64(out, row.generation);
     for (const auto v : {row.end, row.disk, row.live, row.records, row.last_sequence}) {
         put_varint(out, v);
     }
@@ -149,7 +149,7 @@ Result<SegmentRow> decode_segment_row(std::string_view in) {
     SegmentRow row;
     row.lane = static_cast<Lane>(in[0]);
     row.sealed = in[1] != 0;
-    row.epoch = base::get_be64(in.data() + 2);
+    row.generation = base::get_be64(in.data() + 2);
     in.remove_prefix(10);
     for (auto* v : {&row.end, &row.disk, &row.live, &row.records, &row.last_sequence}) {
         if (!get_varint(in, *v)) return damaged("segment row");
@@ -172,7 +172,7 @@ Result<std::optional<Row>> Index::get(ShardId id) const { return as_row(store_->
 
 Result<std::optional<Row>> Index::peek(ShardId id) const {
     if (is_guarded()) return as_row(store_->peek(row_key(id)));
-    const kv::WarmOnly attempt;
+    const kv::NonBlockingReads attempt;
     return get(id);
 }
 
@@ -326,18 +326,18 @@ Result<void> Index::check_counts() const {
     TRY_ASSIGN(auto left, segments());
     std::uint64_t links = 0;  // rows of kExtents that are still to be found
     const auto snapshot = store_->snapshot();
-    auto it = snapshot->skim_below(after_table(kRows));
+    auto it = snapshot->fast_iterate_below(after_table(kRows));
     for (it->seek(std::string(1, kRows)); it->valid(); it->next()) {
         TRY_ASSIGN(const Row row, decode_row(it->value()));
         std::set<std::uint32_t> linked;
         visit_spans(row, [&](std::uint32_t segment, std::uint64_t bytes) {
             left[segment].live -= bytes;
-            if (segment != row.home.segment) linked.insert(segment);
+            if (segment != row.commit_record.segment) linked.insert(segment);
         });
         links += linked.size();
     }
     TRY(it->status());
-    it = snapshot->skim_below(after_table(kExtents));
+    it = snapshot->fast_iterate_below(after_table(kExtents));
     for (it->seek(std::string(1, kExtents)); it->valid(); it->next()) --links;
     TRY(it->status());
     if (links != 0) return damaged("the rows of shards and of extents do not fit each other");
@@ -350,7 +350,7 @@ Result<void> Index::check_counts() const {
 Result<std::vector<ShardSum>> Index::sum_up() const {
     std::vector<ShardSum> sums(base::partitions());
     const auto snapshot = store_->snapshot();
-    const auto it = snapshot->skim_below(after_table(kRows));
+    const auto it = snapshot->fast_iterate_below(after_table(kRows));
     for (it->seek(std::string(1, kRows)); it->valid(); it->next()) {
         const auto id = parse_id(it->key().substr(1));
         if (!id) return damaged("index key");
@@ -370,7 +370,7 @@ Result<std::vector<Hole>> Index::holes() const {
         Hole hole;
         hole.segment = base::get_be32(it->key().data() + 1);
         hole.offset = base::get_be32(it->key().data() + 5);
-        hole.epoch = base::get_be64(it->value().data());
+        hole.generation = base::get_be64(it->value().data());
         hole.length = base::get_be64(it->value().data() + 8);
         out.push_back(hole);
     }
@@ -395,7 +395,7 @@ Result<std::vector<ShardId>> Index::in_segment(std::uint32_t segment, std::optio
     return out;
 }
 
-Change::Change(Index* index, SegmentTable* table, Meters* meters)
+Change::Change(Index* index, SegmentTable* table, StoreMetrics* meters)
     : index_(index), table_(table), meters_(meters), batch_(index->store()->batch()) {}
 
 Result<std::optional<Row>> Change::lookup(ShardId id) const {
@@ -406,7 +406,7 @@ Result<std::optional<Row>> Change::lookup(ShardId id) const {
 
 void Change::count(const Row& row, std::int64_t sign) {
     HAMSTER_ASSERT(sign == 1 || sign == -1, sign);
-    deltas_[row.home.segment].records += sign;
+    deltas_[row.commit_record.segment].records += sign;
     visit_spans(row, [&](std::uint32_t segment, std::uint64_t bytes) {
         deltas_[segment].live += sign * static_cast<std::int64_t>(bytes);
     });
@@ -435,7 +435,7 @@ void Change::free_extents(const Row& old, const Row* kept) {
         if (kept != nullptr && kept->large) {
             for (const Extent& other : kept->large->extents) still_used |= other == extent;
         }
-        if (!still_used) add_hole({extent.segment, extent.epoch, extent.offset, span});
+        if (!still_used) add_hole({extent.segment, extent.generation, extent.offset, span});
     }
 }
 
@@ -477,7 +477,7 @@ void Change::erase_keeping_extents(ShardId id, const Row& old) {
 void Change::add_hole(const Hole& hole) {
     HAMSTER_ASSERT(hole.length > 0 && hole.offset % base::kBlock == 0, hole.offset, hole.length);
     std::string value;
-    base::put_be64(value, hole.epoch);
+    base::put_be64(value, hole.generation);
     base::put_be64(value, hole.length);
     batch_->put(hole_key(hole), value);
     freed_.push_back(hole);
@@ -500,7 +500,7 @@ Result<std::vector<Hole>> Change::commit() {
         SegmentRow row;
         row.lane = segment->lane;
         row.sealed = segment->sealed;
-        row.epoch = segment->epoch;
+        row.generation = segment->generation;
         row.end = segment->end;
         row.disk = segment->disk;
         row.live = segment->live + static_cast<std::uint64_t>(delta.live);

@@ -6,8 +6,8 @@
 //   x | segment | blob | slot     -> nothing: the shard has an extent in that large segment
 //   s | segment                   -> SegmentRow
 //   h | segment | offset          -> generation, length: a freed range, to be hole-punched
-//   u | segment | from | to       -> a range that a start could not read: unread.h
-//   t                             -> stamps, if the index is on another drive: index_tie.h
+//   u | segment | from | to       -> a range that a start could not read: unread_ranges.h
+//   t                             -> stamps, if the index is on another drive: index_stamp.h
 //   p | partition, and n          -> the digest of its shards, and a stamp: partition_sums.h
 //   m                             -> format version
 #pragma once
@@ -32,21 +32,23 @@ namespace hamster::shards {
 // The location of a shard's commit record, the record in a small segment that makes the shard
 // exist. It is the only slice of a small shard, or the seal record that lists the extents of a
 // large one.
-struct Home {
+struct CommitRecord {
     std::uint32_t segment = 0;
     std::uint32_t offset = 0;
     std::uint32_t length = 0;  // payload of the record
-    bool operator==(const Home&) const = default;
+    bool operator==(const CommitRecord&) const = default;
 };
 
 struct Row {
     std::uint64_t sequence = 0;
     std::uint64_t sealed_ms = 0;
-    Home home;
+    CommitRecord commit_record;
     std::optional<Geometry> large;  // nullopt: the commit record holds the whole shard
     bool operator==(const Row&) const = default;
 
-    [[nodiscard]] std::uint64_t bytes() const { return large ? large->bytes : home.length; }
+    [[nodiscard]] std::uint64_t bytes() const {
+        return large ? large->bytes : commit_record.length;
+    }
     [[nodiscard]] ShardInfo info(ShardId id) const {
         const std::uint64_t slices = large ? large->slices() : 1;
         return {id, bytes(), static_cast<std::uint32_t>(slices), sealed_ms};
@@ -57,7 +59,7 @@ struct Row {
 struct SegmentRow {
     Lane lane = Lane::kSmall;
     bool sealed = false;
-    std::uint64_t epoch = 0;
+    std::uint64_t generation = 0;
     std::uint64_t end = 0;
     std::uint64_t disk = 0;
     std::uint64_t live = 0;
@@ -69,7 +71,7 @@ struct SegmentRow {
 // A freed range of a large segment.
 struct Hole {
     std::uint32_t segment = 0;
-    std::uint64_t epoch = 0;
+    std::uint64_t generation = 0;
     std::uint32_t offset = 0;
     std::uint64_t length = 0;
 };
@@ -159,7 +161,7 @@ class Index {
 // One atomic change of rows and of the bookkeeping of the segments they touch.
 class Change {
   public:
-    Change(Index* index, SegmentTable* table, Meters* meters);
+    Change(Index* index, SegmentTable* table, StoreMetrics* meters);
 
     // Sees this change's own writes.
     Result<std::optional<Row>> lookup(ShardId id) const;
@@ -190,7 +192,7 @@ class Change {
 
     Index* index_;
     SegmentTable* table_;
-    Meters* meters_;
+    StoreMetrics* meters_;
     std::unique_ptr<kv::Batch> batch_;
     std::map<ShardId, std::optional<Row>> overlay_;
     std::map<std::uint32_t, Delta> deltas_;

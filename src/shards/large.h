@@ -1,8 +1,8 @@
 // The write path for shards of several slices (the "large lane"). Each slice is a record of whole
 // blocks, and a shard's records form contiguous extents in large segment files. `LargeLane`
 // allocates the extents, `LargeWrite` streams one shard into them (or the part of one that
-// compaction moves), and `WriteTurns` schedules the writes on a hard disk. The shard exists only
-// once its seal record, which lists the extents, is durable in a small segment. It runs on the
+// compaction moves), and `WriteScheduler` schedules the writes on a hard disk. The shard exists
+// only once its seal record, which lists the extents, is durable in a small segment. It runs on the
 // control loop.
 #pragma once
 
@@ -26,14 +26,14 @@ class LargeWrite;
 // together share one fsync. Only one write runs at a time then, since writes from several threads
 // would be reordered. Invariant: while a shard waits in the queue, a write is in flight, whose
 // completion calls serve().
-class WriteTurns {
+class WriteScheduler {
   public:
     static constexpr std::size_t kMostQueued = 64 * std::size_t{kMaxSpan};  // bytes of one shard
     // The time in which every waiting shard gets one turn. It is well below the timeout after which
     // the writer of an object gives up on a disk.
     static constexpr runtime::Micros kRound = std::chrono::milliseconds(500);
 
-    explicit WriteTurns(Core* core) : core_(core) {}
+    explicit WriteScheduler(Core* core) : core_(core) {}
 
     // Of a file that is about to be written.
     void note_device(const runtime::File* file) {
@@ -44,13 +44,13 @@ class WriteTurns {
     // Whether the disk can write in one round what has gathered.
     [[nodiscard]] bool has_room() const;
     [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
-    void line_up(std::shared_ptr<LargeWrite> write);
+    void enqueue(std::shared_ptr<LargeWrite> write);
     void serve();
     void begin_write();
     void end_write(std::uint64_t bytes);
     // Call it before the last fsync of a shard of so many bytes. It waits briefly for shards that
     // end soon, so that they share the fsync.
-    runtime::Task<void> await_company(std::uint64_t bytes);
+    runtime::Task<void> await_shared_sync(std::uint64_t bytes);
     // These enclose the time in which a complete shard waits for its last writes.
     void begin_drain() { ++draining_; }
     void end_drain();
@@ -64,7 +64,7 @@ class WriteTurns {
     std::optional<runtime::Time> turn_begun_;
     std::size_t in_flight_ = 0;     // writes
     std::size_t draining_ = 0;      // shards
-    std::uint64_t departures_ = 0;  // returns from await_company(); one releases all waiters
+    std::uint64_t departures_ = 0;  // returns from await_shared_sync(); one releases all waiters
     runtime::Signal changed_;
     std::uint64_t rate_ = 150;  // bytes per microsecond while writes are in flight
     runtime::Time counted_until_;
@@ -76,19 +76,19 @@ class LargeLane {
   public:
     explicit LargeLane(Core* core) : turns(core), core_(core) {}
 
-    struct Room {
+    struct Reservation {
         SegmentRef segment;
         std::uint64_t offset = 0;
         std::uint64_t length = 0;
     };
     // Reserves at least `least` bytes, and up to `want` if the segment has them, in multiples of
     // `least`. The segment is pinned for the caller. Fails with kNoSpace or kIo.
-    runtime::Task<Result<Room>> reserve(std::uint64_t least, std::uint64_t want);
+    runtime::Task<Result<Reservation>> reserve(std::uint64_t least, std::uint64_t want);
 
-    WriteTurns turns;
+    WriteScheduler turns;
 
   private:
-    runtime::Task<Result<Room>> reserve_in_turn(std::uint64_t least, std::uint64_t want);
+    runtime::Task<Result<Reservation>> reserve_in_turn(std::uint64_t least, std::uint64_t want);
     runtime::Task<Result<void>> open_segment();
     runtime::Task<Result<void>> allocate_to(std::uint64_t end);
     Result<void> seal_active();
@@ -128,7 +128,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     [[nodiscard]] ShardId id() const { return id_; }
     [[nodiscard]] bool is_idle() const { return in_flight_ == 0; }
 
-    // For WriteTurns.
+    // For WriteScheduler.
     bool take_turn(std::uint64_t most_bytes);  // false: it has nothing to write now
     [[nodiscard]] bool is_whole() const { return draining_; }
     [[nodiscard]] bool ends_soon() const;
@@ -171,7 +171,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     bool last_was_short_ = false;
     Geometry geometry_;
     std::uint64_t extent_end_ = 0;   // file offset behind geometry_'s last extent
-    LargeLane::Room room_;           // not used yet
+    LargeLane::Reservation room_;    // not used yet
     std::uint64_t want_slices_ = 4;  // of the next reservation; doubles
     std::set<SegmentRef> pinned_;
     struct Unsynced {

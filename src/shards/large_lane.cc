@@ -6,18 +6,18 @@
 
 namespace hamster::shards {
 
-bool WriteTurns::has_room() const {
+bool WriteScheduler::has_room() const {
     const std::uint64_t in_a_round = rate_ * static_cast<std::uint64_t>(kRound.count());
     return are_taken() && core_->write_budget.available() + in_a_round > core_->share.write_bytes;
 }
 
-void WriteTurns::line_up(std::shared_ptr<LargeWrite> write) {
+void WriteScheduler::enqueue(std::shared_ptr<LargeWrite> write) {
     if (std::ranges::find(line_, write) == line_.end()) line_.push_back(std::move(write));
     serve();
 }
 
 // A write that fails at once calls this again, from inside take_turn(). When turns end, all go.
-void WriteTurns::serve() {
+void WriteScheduler::serve() {
     while (!line_.empty() && (in_flight_ == 0 || !are_taken())) {
         const runtime::Time now = core_->world->clock.now();
         // What is left of a whole shard has gathered already, so it fits the round.
@@ -40,11 +40,11 @@ void WriteTurns::serve() {
     changed_.notify_all();
 }
 
-void WriteTurns::begin_write() {
+void WriteScheduler::begin_write() {
     if (in_flight_++ == 0) counted_until_ = core_->world->clock.now();
 }
 
-void WriteTurns::end_write(std::uint64_t bytes) {
+void WriteScheduler::end_write(std::uint64_t bytes) {
     HAMSTER_ASSERT(in_flight_ > 0);
     --in_flight_;
     const runtime::Time now = core_->world->clock.now();
@@ -56,13 +56,13 @@ void WriteTurns::end_write(std::uint64_t bytes) {
     }
 }
 
-void WriteTurns::end_drain() {
+void WriteScheduler::end_drain() {
     HAMSTER_ASSERT(draining_ > 0);
     --draining_;
     changed_.notify_all();
 }
 
-runtime::Task<void> WriteTurns::await_company(std::uint64_t bytes) {
+runtime::Task<void> WriteScheduler::await_shared_sync(std::uint64_t bytes) {
     // About four times as long as its own bytes took, so a short shard is not held up for long.
     constexpr std::uint64_t kBytesPerMicro = 32;
     const runtime::Time until =
@@ -76,7 +76,8 @@ runtime::Task<void> WriteTurns::await_company(std::uint64_t bytes) {
     changed_.notify_all();
 }
 
-runtime::Task<Result<LargeLane::Room>> LargeLane::reserve(std::uint64_t least, std::uint64_t want) {
+runtime::Task<Result<LargeLane::Reservation>> LargeLane::reserve(std::uint64_t least,
+                                                                 std::uint64_t want) {
     HAMSTER_ASSERT(least > 0 && least % base::kBlock == 0 && least <= kMaxSpan, least);
     co_await turn_.acquire(1);
     auto room = co_await reserve_in_turn(least, want);
@@ -84,8 +85,8 @@ runtime::Task<Result<LargeLane::Room>> LargeLane::reserve(std::uint64_t least, s
     co_return room;
 }
 
-runtime::Task<Result<LargeLane::Room>> LargeLane::reserve_in_turn(std::uint64_t least,
-                                                                  std::uint64_t want) {
+runtime::Task<Result<LargeLane::Reservation>> LargeLane::reserve_in_turn(std::uint64_t least,
+                                                                         std::uint64_t want) {
     const std::uint64_t limit = core_->options.segment_bytes;
     if (active_ != nullptr && (active_->sealed || active_->end + least > limit)) {
         CO_TRY(seal_active());
@@ -101,7 +102,7 @@ runtime::Task<Result<LargeLane::Room>> LargeLane::reserve_in_turn(std::uint64_t 
     auto allocated = co_await allocate_to(segment->end + length);
     if (!allocated) --segment->pins;
     CO_TRY(allocated);
-    Room room{segment, segment->end, length};
+    Reservation room{segment, segment->end, length};
     segment->end += length;
     HAMSTER_ASSERT(segment->end <= limit, segment->end, limit);
     co_return room;

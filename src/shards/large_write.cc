@@ -83,7 +83,7 @@ base::Buffer LargeWrite::make_tail(const base::Buffer& slice, std::uint64_t hash
     header.kind = Kind::kSlice;
     header.slot = id_.slot;
     header.segment = room_.segment->id;
-    header.epoch = room_.segment->epoch;
+    header.generation = room_.segment->generation;
     header.offset = static_cast<std::uint32_t>(room_.offset);
     header.length = static_cast<std::uint32_t>(slice.size());
     header.stripe = next_stripe_;
@@ -102,8 +102,8 @@ void LargeWrite::place(Piece piece) {
     if (goes_on) {
         ++extents.back().slices;
     } else {
-        extents.push_back(
-            {piece.segment->id, piece.segment->epoch, static_cast<std::uint32_t>(piece.offset), 1});
+        extents.push_back({piece.segment->id, piece.segment->generation,
+                           static_cast<std::uint32_t>(piece.offset), 1});
     }
     extent_end_ = piece.offset + piece.span;
     room_.offset += piece.span;
@@ -128,7 +128,7 @@ bool LargeWrite::should_write() const {
 }
 
 bool LargeWrite::is_queue_full() const {
-    return queued_bytes_ >= (lane_->turns.has_room() ? WriteTurns::kMostQueued : kWriteBytes);
+    return queued_bytes_ >= (lane_->turns.has_room() ? WriteScheduler::kMostQueued : kWriteBytes);
 }
 
 void LargeWrite::fail_if_stopping() {
@@ -140,7 +140,7 @@ void LargeWrite::fail_if_stopping() {
 void LargeWrite::pump() {
     fail_if_stopping();
     if (lane_->turns.are_taken()) {
-        if (!queue_.empty()) lane_->turns.line_up(shared_from_this());
+        if (!queue_.empty()) lane_->turns.enqueue(shared_from_this());
         return;
     }
     while (!queue_.empty() && in_flight_ < kInFlight && !error_ && should_write()) {
@@ -158,7 +158,7 @@ bool LargeWrite::take_turn(std::uint64_t most_bytes) {
 
 bool LargeWrite::ends_soon() const {
     return !draining_ && expected_bytes_ > 0 &&
-           expected_bytes_ <= geometry_.bytes + WriteTurns::kMostQueued;
+           expected_bytes_ <= geometry_.bytes + WriteScheduler::kMostQueued;
 }
 
 void LargeWrite::begin_write(std::uint64_t most_bytes) {
@@ -201,7 +201,7 @@ runtime::Task<Result<void>> LargeWrite::write_pieces(const std::vector<Piece>* p
         unsynced_[segment->id] = {segment, segment->syncs_begun};
         unsynced_bytes_ += bytes;
         core_->meters.wrote_unsynced(bytes);
-        core_->hang_watch.wrote(core_->world->clock.now());
+        core_->hang_detector.wrote(core_->world->clock.now());
     } else if (written.error().code == Code::kNoSpace) {
         core_->space.ran_out();
     } else {
@@ -248,7 +248,7 @@ runtime::Task<Result<void>> LargeWrite::drain() {
         co_await changed_.wait();
     }
     lane_->turns.end_drain();
-    if (!error_) co_await lane_->turns.await_company(geometry_.bytes);
+    if (!error_) co_await lane_->turns.await_shared_sync(geometry_.bytes);
     co_await sync_written();
     if (error_) co_return std::unexpected(*error_);
     HAMSTER_ASSERT(queue_.empty() && unsynced_.empty(), queue_.size(), unsynced_.size());
@@ -262,8 +262,8 @@ void LargeWrite::give_back_room() {
     if (segment.end == room_.offset + room_.length && !segment.sealed) {
         segment.end = room_.offset;  // nobody reserved behind it
     } else {
-        free_ranges(
-            {{segment.id, segment.epoch, static_cast<std::uint32_t>(room_.offset), room_.length}});
+        free_ranges({{segment.id, segment.generation, static_cast<std::uint32_t>(room_.offset),
+                      room_.length}});
     }
     room_.length = 0;
 }
@@ -287,7 +287,7 @@ void LargeWrite::unpin() {
         HAMSTER_ASSERT(segment->pins > 0, segment->id);
         --segment->pins;
     }
-    if (!pinned_.empty()) reclaimer_->note_death();
+    if (!pinned_.empty()) reclaimer_->note_dead_segment();
     pinned_.clear();
 }
 
@@ -306,7 +306,7 @@ void LargeWrite::give_up() {
         const bool last = i + 1 == geometry_.extents.size();
         const std::uint64_t length =
             last ? extent_end_ - extent.offset : std::uint64_t{extent.slices} * stride;
-        holes.push_back({extent.segment, extent.epoch, extent.offset, length});
+        holes.push_back({extent.segment, extent.generation, extent.offset, length});
     }
     if (!holes.empty()) free_ranges(std::move(holes));
     unpin();

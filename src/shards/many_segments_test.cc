@@ -40,7 +40,7 @@ std::string segment_with(std::uint32_t id, const std::string& slice) {
     Header header;
     header.kind = Kind::kSegment;
     header.segment = id;
-    header.epoch = 1000 + id;
+    header.generation = 1000 + id;
     header.stripe = static_cast<std::uint32_t>(Lane::kSmall);
     header.payload_hash = hash_payload({});
     auto* const bytes = reinterpret_cast<std::byte*>(file.data());

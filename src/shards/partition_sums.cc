@@ -63,7 +63,7 @@ Result<void> PartitionSums::load(const kv::Store& store,
     Edit all;
     for (const auto& [id, row] : segments) all.put_segment(id, row);
     const auto snapshot = store.snapshot();
-    const auto it = snapshot->skim_below(kAfterSumRows);
+    const auto it = snapshot->fast_iterate_below(kAfterSumRows);
     for (it->seek(kSumRows); it->valid(); it->next()) {
         const bool is_sound = it->key().size() == 3 && it->value().size() == 16 &&
                               base::get_be16(&it->key()[1]) < sums_.size();

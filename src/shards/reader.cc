@@ -11,7 +11,7 @@ namespace hamster::shards {
 std::optional<SlicePlace> locate(const Row& row, std::uint32_t stripe) {
     if (!row.large) {
         if (stripe != 0) return std::nullopt;
-        return locate_home(row);
+        return locate_commit_record(row);
     }
     const Geometry& geometry = *row.large;
     if (stripe >= geometry.slices()) return std::nullopt;
@@ -19,7 +19,7 @@ std::optional<SlicePlace> locate(const Row& row, std::uint32_t stripe) {
     for (const Extent& extent : geometry.extents) {
         if (stripe - first < extent.slices) {
             const std::uint32_t stride = large_span(geometry.slice_bytes);
-            return SlicePlace{extent.segment, extent.epoch,
+            return SlicePlace{extent.segment, extent.generation,
                               extent.offset + (stripe - first) * stride,
                               geometry.slice_length(stripe), Lane::kLarge};
         }
@@ -29,10 +29,13 @@ std::optional<SlicePlace> locate(const Row& row, std::uint32_t stripe) {
     return std::nullopt;
 }
 
-SlicePlace locate_home(const Row& row) {
-    return {row.home.segment, 0,
-            row.home.offset,  row.home.length,
-            Lane::kSmall,     row.large ? Kind::kSeal : Kind::kSlice};
+SlicePlace locate_commit_record(const Row& row) {
+    return {row.commit_record.segment,
+            0,
+            row.commit_record.offset,
+            row.commit_record.length,
+            Lane::kSmall,
+            row.large ? Kind::kSeal : Kind::kSlice};
 }
 
 runtime::FileRange locate_run(const Row& row, std::uint32_t stripe, std::uint32_t more) {
@@ -41,7 +44,7 @@ runtime::FileRange locate_run(const Row& row, std::uint32_t stripe, std::uint32_
     for (const Extent& extent : row.large->extents) {
         end += extent.slices;
         if (stripe >= end) continue;
-        more = std::min({more, end - 1 - stripe, Ahead::kLongestRun - 1});
+        more = std::min({more, end - 1 - stripe, ReadAhead::kLongestRun - 1});
         if (more == 0) break;
         const std::uint64_t stride = large_span(row.large->slice_bytes);
         return {extent.offset + (stripe + extent.slices - end) * stride,
@@ -54,23 +57,24 @@ runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<cons
                                              SlicePlace place, ShardId id, std::uint32_t stripe,
                                              runtime::FileRange ahead) {
     const bool small = place.lane == Lane::kSmall;
-    const runtime::Framing framing{
+    const runtime::RecordLayout framing{
         .offset = place.offset,
         .head_bytes = small ? kHeaderBytes : 0,
         .payload_bytes = place.length,
         .tail_bytes = small ? 0 : large_span(place.length) - place.length,
         .ahead = ahead};
     SliceRead out;
-    CO_TRY_ASSIGN(std::optional<runtime::Framed> read,
+    CO_TRY_ASSIGN(std::optional<runtime::RecordBytes> read,
                   co_await runtime::read_framed(file.get(), framing));
     if (!read) co_return out;
     auto header = decode_header(base::Bytes(read->frame).last(kHeaderBytes));
     if (header) {
         out.header = *header;
         out.header_ok = header->kind == place.kind && header->segment == place.segment &&
-                        header->epoch == segment->epoch && header->offset == place.offset &&
-                        header->length == place.length && header->stripe == stripe &&
-                        header->blob == id.blob && header->slot == id.slot;
+                        header->generation == segment->generation &&
+                        header->offset == place.offset && header->length == place.length &&
+                        header->stripe == stripe && header->blob == id.blob &&
+                        header->slot == id.slot;
         if (base::planted(base::Bug::kShardNoAddress)) {
             out.header_ok = header->kind == place.kind && header->length == place.length;
         }
@@ -85,7 +89,7 @@ namespace {
 // If `stripe` is nullopt, reads the commit record.
 runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
                                                   std::optional<std::uint32_t> stripe,
-                                                  Ahead ahead) {
+                                                  ReadAhead ahead) {
     std::optional<SlicePlace> tried;
     std::shared_ptr<const Segment> tried_in;
     std::optional<Error> unopened;  // what was tried last
@@ -96,7 +100,7 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
         CO_TRY_ASSIGN(const std::optional<Row> row, found);
         if (!row) co_return fail(Code::kNotFound, "no such shard");
         const std::optional<SlicePlace> place =
-            stripe ? locate(*row, *stripe) : std::optional(locate_home(*row));
+            stripe ? locate(*row, *stripe) : std::optional(locate_commit_record(*row));
         if (!place) co_return fail(Code::kNotFound, "no such slice in this shard");
         const std::shared_ptr<const Segment> segment = core->table.find(place->segment);
         // The index has not changed: this is what the disk holds. Each turn that goes on follows
@@ -106,7 +110,9 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
         tried_in = segment;
         unopened.reset();
         unread.reset();
-        if (segment == nullptr || (place->epoch != 0 && place->epoch != segment->epoch)) continue;
+        if (segment == nullptr ||
+            (place->generation != 0 && place->generation != segment->generation))
+            continue;
         auto opened = co_await core->files.open(segment->file);
         if (!opened) {  // most likely the segment is being deleted: the index knows where to look
             unopened = opened.error();
@@ -144,11 +150,11 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
 }  // namespace
 
 runtime::Task<Result<base::Buffer>> read_slice(Core* core, ShardId id, std::uint32_t stripe,
-                                               Ahead ahead) {
+                                               ReadAhead ahead) {
     return read_verified(core, id, stripe, ahead);
 }
 
-runtime::Task<Result<base::Buffer>> read_home(Core* core, ShardId id) {
+runtime::Task<Result<base::Buffer>> read_commit_record(Core* core, ShardId id) {
     return read_verified(core, id, std::nullopt, {});
 }
 

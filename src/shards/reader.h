@@ -11,7 +11,7 @@ namespace hamster::shards {
 // Where one slice lies.
 struct SlicePlace {
     std::uint32_t segment = 0;
-    std::uint64_t epoch = 0;  // the segment's generation; 0 for small segments: any
+    std::uint64_t generation = 0;  // the segment's generation; 0 for small segments: any
     std::uint32_t offset = 0;
     std::uint32_t length = 0;
     Lane lane = Lane::kSmall;
@@ -21,7 +21,7 @@ struct SlicePlace {
 // nullopt: the shard has no such slice.
 std::optional<SlicePlace> locate(const Row& row, std::uint32_t stripe);
 // Locates the commit record, which makes the shard exist.
-SlicePlace locate_home(const Row& row);
+SlicePlace locate_commit_record(const Row& row);
 
 // The range to read ahead: a slice and up to `more` after it, as far as they are contiguous. It is
 // empty if no slice follows.
@@ -43,8 +43,8 @@ runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<cons
 // the slice was moved or the file recycled or deleted. Fails with kNotFound, kCorrupt (counted and
 // logged), kIo, or kUnavailable if the file cannot be opened now.
 runtime::Task<Result<base::Buffer>> read_slice(Core* core, ShardId id, std::uint32_t stripe,
-                                               Ahead ahead);
+                                               ReadAhead ahead);
 // The same for the shard's commit record.
-runtime::Task<Result<base::Buffer>> read_home(Core* core, ShardId id);
+runtime::Task<Result<base::Buffer>> read_commit_record(Core* core, ShardId id);
 
 }  // namespace hamster::shards

@@ -112,7 +112,7 @@ runtime::Task<bool> Reclaimer::punch_segment(SegmentRef segment, const std::vect
     bool is_changed = false;
     for (const Hole& hole : *holes) {
         const bool has_failed = segment->poisoned && segment->poisoned_by != Code::kNoSpace;
-        if (segment->epoch != hole.epoch || has_failed) continue;
+        if (segment->generation != hole.generation || has_failed) continue;
         auto punched = co_await file->punch(hole.offset, hole.length);
         if (!punched) {
             LOG_WARN("shards", "segment {}: space not given back: {}", segment->id,

@@ -24,7 +24,7 @@ class Reclaimer {
     // Ranges that a committed Change freed (their rows are written), or found by recovery.
     void add(std::vector<Hole> holes);
     // Notes that a segment may have lost its last live record.
-    void note_death() { dirty_ = true; }
+    void note_dead_segment() { dirty_ = true; }
     void note_removals(std::size_t shards) { removals_ += shards; }
     [[nodiscard]] bool has_work() const { return dirty_ || !holes_.empty(); }
     [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }

@@ -16,7 +16,7 @@ constexpr std::size_t kAtSlot = 6;
 constexpr std::size_t kAtFlags = 7;
 constexpr std::size_t kAtSegment = 8;
 constexpr std::size_t kAtOffset = 12;
-constexpr std::size_t kAtEpoch = 16;
+constexpr std::size_t kAtGeneration = 16;
 constexpr std::size_t kAtLength = 24;
 constexpr std::size_t kAtStripe = 28;
 constexpr std::size_t kAtBlob = 32;
@@ -36,7 +36,7 @@ void encode_header(const Header& header, std::byte* out) {
     out[kAtFlags] = static_cast<std::byte>(header.flags);
     base::store_le32(out + kAtSegment, header.segment);
     base::store_le32(out + kAtOffset, header.offset);
-    base::store_le64(out + kAtEpoch, header.epoch);
+    base::store_le64(out + kAtGeneration, header.generation);
     base::store_le32(out + kAtLength, header.length);
     base::store_le32(out + kAtStripe, header.stripe);
     std::memcpy(out + kAtBlob, header.blob.raw.data(), header.blob.raw.size());
@@ -67,7 +67,7 @@ Result<Header> decode_header(base::Bytes bytes) {
     header.flags = static_cast<std::uint8_t>(in[kAtFlags]);
     header.segment = base::load_le32(in + kAtSegment);
     header.offset = base::load_le32(in + kAtOffset);
-    header.epoch = base::load_le64(in + kAtEpoch);
+    header.generation = base::load_le64(in + kAtGeneration);
     header.length = base::load_le32(in + kAtLength);
     header.stripe = base::load_le32(in + kAtStripe);
     std::memcpy(header.blob.raw.data(), in + kAtBlob, header.blob.raw.size());
@@ -140,7 +140,7 @@ void encode_geometry(std::string& out, const Geometry& geometry) {
     put_varint(out, geometry.extents.size());
     for (const Extent& extent : geometry.extents) {
         put_varint(out, extent.segment);
-        base::put_be64(out, extent.epoch);
+        base::put_be64(out, extent.generation);
         put_varint(out, extent.offset / base::kBlock);
         put_varint(out, extent.slices);
     }
@@ -152,7 +152,7 @@ bool get_extent(std::string_view& in, Extent& extent) {
     std::uint64_t block = 0;
     std::uint64_t slices = 0;
     if (!get_varint(in, segment) || segment > UINT32_MAX || in.size() < 8) return false;
-    extent.epoch = base::get_be64(in.data());
+    extent.generation = base::get_be64(in.data());
     in.remove_prefix(8);
     if (!get_varint(in, block) || block > UINT32_MAX / base::kBlock) return false;
     if (!get_varint(in, slices) || slices > UINT32_MAX) return false;

@@ -42,9 +42,9 @@ struct Header {
     std::uint8_t flags = 0;
     base::Slot slot;
     std::uint32_t segment = 0;
-    std::uint64_t epoch = 0;   // the generation: random, and new each time the file is reused
-    std::uint32_t offset = 0;  // of the record in its segment, bytes
-    std::uint32_t length = 0;  // payload, bytes
+    std::uint64_t generation = 0;  // the generation: random, and new each time the file is reused
+    std::uint32_t offset = 0;      // of the record in its segment, bytes
+    std::uint32_t length = 0;      // payload, bytes
     std::uint32_t stripe = 0;
     base::BlobId blob;
     std::uint64_t sequence = 0;   // of two records of one shard, the higher one wins
@@ -75,7 +75,7 @@ static_assert(kSliceBytes % base::kBlock == 0);
 // Slices of one shard that lie one behind the other in a large segment.
 struct Extent {
     std::uint32_t segment = 0;
-    std::uint64_t epoch = 0;
+    std::uint64_t generation = 0;
     std::uint32_t offset = 0;  // a multiple of kBlock
     std::uint32_t slices = 0;
     bool operator==(const Extent&) const = default;

@@ -22,7 +22,7 @@ Header sample() {
     header.flags = kGroupStart;
     header.slot = Slot{5};
     header.segment = 0x01020304;
-    header.epoch = 0x1112131415161718;
+    header.generation = 0x1112131415161718;
     header.offset = 0x2000;
     header.length = 11;
     header.stripe = 7;
@@ -140,7 +140,7 @@ TEST(IndexRow, GoldenBytesAndRoundTrip) {
     Row row;
     row.sequence = 300;
     row.sealed_ms = 1'700'000'000'123;
-    row.home = {7, 8192, 4096};
+    row.commit_record = {7, 8192, 4096};
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_row(row))), "01ac02fbd095ffbc310780088020");
     EXPECT_LE(encode_row(row).size(), 20U);
     auto back = decode_row(encode_row(row));
@@ -167,12 +167,13 @@ TEST(IndexRow, SegmentRowRoundTrip) {
 class ScanTest : public testing::Test {
   protected:
     static constexpr std::uint32_t kSegmentId = 4;
-    static constexpr std::uint64_t kEpoch = 77;
+    static constexpr std::uint64_t kGeneration = 77;
 
-    void add(const std::string& payload, std::uint8_t flags = 0, std::uint64_t epoch = kEpoch) {
+    void add(const std::string& payload, std::uint8_t flags = 0,
+             std::uint64_t generation = kGeneration) {
         Header header;
         header.segment = kSegmentId;
-        header.epoch = epoch;
+        header.generation = generation;
         header.flags = flags;
         header.offset = static_cast<std::uint32_t>(kSegmentStart + bytes_.size());
         header.length = static_cast<std::uint32_t>(payload.size());
@@ -186,7 +187,7 @@ class ScanTest : public testing::Test {
         std::uint64_t at = kSegmentStart;
         while (at < kSegmentStart + bytes_.size()) {
             const ScanStep step =
-                scan_step(base::as_bytes(bytes_), kSegmentStart, at, true, kSegmentId, kEpoch);
+                scan_step(base::as_bytes(bytes_), kSegmentStart, at, true, kSegmentId, kGeneration);
             if (const auto* record = std::get_if<ScanRecord>(&step)) {
                 found.emplace_back(record->payload_ok ? base::as_text(record->payload) : "torn");
                 at = record->next;
@@ -213,7 +214,7 @@ TEST_F(ScanTest, FindsPackedRecordsOverGroups) {
 TEST_F(ScanTest, PassesOverDamageStaleRecordsAndZeros) {
     add("first", kGroupStart);
     pad();
-    add("stale", kGroupStart, kEpoch + 1);
+    add("stale", kGroupStart, kGeneration + 1);
     pad();
     bytes_.append(3 * base::kBlock, '\0');
     const std::size_t damaged = bytes_.size();
@@ -254,7 +255,7 @@ TEST_F(ScanTest, AWindowThatEndsInARecordAsksForMore) {
     add(std::string(9000, 'x'), kGroupStart);
     const auto window = base::as_bytes(bytes_).first(4096);
     const ScanStep step =
-        scan_step(window, kSegmentStart, kSegmentStart, false, kSegmentId, kEpoch);
+        scan_step(window, kSegmentStart, kSegmentStart, false, kSegmentId, kGeneration);
     EXPECT_TRUE(std::holds_alternative<ScanMore>(step));
 }
 

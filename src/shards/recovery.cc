@@ -6,10 +6,10 @@
 #include "base/advice.h"
 #include "base/assert.h"
 #include "base/log.h"
-#include "shards/cut_segments.h"
 #include "shards/index_check.h"
+#include "shards/record_iterator.h"
 #include "shards/salvage.h"
-#include "shards/window.h"
+#include "shards/truncated_segments.h"
 
 namespace hamster::shards {
 
@@ -19,7 +19,7 @@ constexpr std::size_t kFilesTried = 8;    // before the whole disk counts as fai
 
 // The block with the header of the first slice of an extent; zeros behind the end of the file.
 // nullopt: the disk cannot read it.
-runtime::Task<Result<std::optional<base::Buffer>>> read_first_trailer(Files* files,
+runtime::Task<Result<std::optional<base::Buffer>>> read_first_trailer(FileCache* files,
                                                                       SegmentFileRef file,
                                                                       Extent extent,
                                                                       std::uint32_t length) {
@@ -37,7 +37,7 @@ runtime::Task<Result<std::optional<base::Buffer>>> read_first_trailer(Files* fil
 bool has_hole(const Geometry& geometry, const std::vector<Hole>& holes) {
     return std::ranges::any_of(geometry.extents, [&](const Extent& extent) {
         return std::ranges::any_of(holes, [&](const Hole& hole) {
-            return hole.segment == extent.segment && hole.epoch == extent.epoch &&
+            return hole.segment == extent.segment && hole.generation == extent.generation &&
                    hole.offset <= extent.offset && extent.offset < hole.offset + hole.length;
         });
     });
@@ -132,9 +132,9 @@ runtime::Task<Result<void>> Recovery::attempt() {
         core_->table.erase(segment->id);
     }
     for (const auto& [id, segment] : opened_) core_->files.forget(segment->file);
-    for (const auto& [id, file] : without_epoch_) core_->files.forget(file);
+    for (const auto& [id, file] : without_generation_) core_->files.forget(file);
     opened_.clear();
-    without_epoch_.clear();
+    without_generation_.clear();
     in_doubt_.clear();
     core_->damaged.clear();
     states_.clear();
@@ -157,7 +157,7 @@ runtime::Task<Result<void>> Recovery::attempt() {
     CO_TRY(loaded);
     CO_TRY(co_await replay_all());
     CO_TRY(unread_.conclude());
-    CO_TRY(co_await find_cut_shards(core_, size_));
+    CO_TRY(co_await find_truncated_shards(core_, size_));
     CO_TRY(co_await settle_all());
     reclaimer_->add(holes_);
     if (rebuild_) {
@@ -264,32 +264,32 @@ runtime::Task<Result<void>> Recovery::open_segment(std::string file_name) {
     }
     if (head.header) {
         core_->next_sequence = std::max(core_->next_sequence, head.header->sequence + 1);
-        add_segment(*name, head.header->epoch, std::move(file));
+        add_segment(*name, head.header->generation, std::move(file));
         co_return Result<void>();
     }
     LOG_ERROR("shards", "{}: its header is {}", file_name,
               size_[name->id] < kSegmentStart ? "cut short" : "damaged");
-    if (const auto epoch = epoch_without_header(*name, head)) {
-        add_segment(*name, *epoch, std::move(file));
+    if (const auto generation = generation_without_header(*name, head)) {
+        add_segment(*name, *generation, std::move(file));
     } else if (name->lane == Lane::kLarge) {
-        without_epoch_.emplace(name->id, std::move(file));
+        without_generation_.emplace(name->id, std::move(file));
     }
     co_return Result<void>();
 }
 
 // nullopt: the file is left alone.
-std::optional<std::uint64_t> Recovery::epoch_without_header(SegmentName name,
-                                                            const SegmentHead& head) {
+std::optional<std::uint64_t> Recovery::generation_without_header(SegmentName name,
+                                                                 const SegmentHead& head) {
     const auto state = states_.find(name.id);
     const bool has_row = state != states_.end();
     // The file may have been recycled since the index was flushed.
     if (head.first_record &&
         (!has_row || head.first_record->sequence > state->second.last_sequence)) {
-        return head.first_record->epoch;
+        return head.first_record->generation;
     }
     const bool is_in_doubt = name.lane == Lane::kSmall && head.has_bad_blocks && !head.first_record;
     if (is_in_doubt) in_doubt_.push_back(name.id);
-    if (has_row) return state->second.epoch;
+    if (has_row) return state->second.generation;
     // A later start that can read the true generation treats the file as recycled, and replays all
     // of it. The substitute is random, because with a guessable generation a client's bytes could
     // pose as records.
@@ -297,8 +297,8 @@ std::optional<std::uint64_t> Recovery::epoch_without_header(SegmentName name,
     return std::nullopt;
 }
 
-SegmentRef Recovery::add_segment(SegmentName name, std::uint64_t epoch, SegmentFileRef file) {
-    auto segment = std::make_shared<Segment>(name.id, name.lane, epoch, std::move(file));
+SegmentRef Recovery::add_segment(SegmentName name, std::uint64_t generation, SegmentFileRef file) {
+    auto segment = std::make_shared<Segment>(name.id, name.lane, generation, std::move(file));
     segment->disk = size_.at(name.id);
     opened_[name.id] = segment;
     return segment;
@@ -306,7 +306,7 @@ SegmentRef Recovery::add_segment(SegmentName name, std::uint64_t epoch, SegmentF
 
 // Emptied on a disk too full to flush the index first, which may still count records in it.
 bool Recovery::is_retired(const Segment& segment, const SegmentRow& row) const {
-    return size_.at(segment.id) == kSegmentStart && segment.epoch == row.epoch &&
+    return size_.at(segment.id) == kSegmentStart && segment.generation == row.generation &&
            row.end > kSegmentStart;
 }
 
@@ -317,8 +317,9 @@ Result<void> Recovery::check_missing() const {
     for (const auto& [id, row] : states_) {
         if (row.live == 0) continue;
         const auto it = opened_.find(id);
-        const bool is_there = it != opened_.end() && it->second->lane == row.lane &&
-                              (row.lane == Lane::kSmall || it->second->epoch == row.epoch);
+        const bool is_there =
+            it != opened_.end() && it->second->lane == row.lane &&
+            (row.lane == Lane::kSmall || it->second->generation == row.generation);
         if (is_there) continue;
         if (missing++ == 0) first = segment_path(core_->segments_dir, id, row.lane);
     }
@@ -344,8 +345,8 @@ Result<void> Recovery::adopt_states() {
         core_->next_segment = std::max(core_->next_segment, id + 1);
         core_->next_sequence = std::max(core_->next_sequence, row.last_sequence + 1);
         const auto it = opened_.find(id);
-        if (it == opened_.end() || it->second->epoch != row.epoch || it->second->lane != row.lane ||
-            is_retired(*it->second, row)) {
+        if (it == opened_.end() || it->second->generation != row.generation ||
+            it->second->lane != row.lane || is_retired(*it->second, row)) {
             gone.emplace(id, row);
             continue;
         }
@@ -380,7 +381,7 @@ Result<void> Recovery::purge(const std::map<std::uint32_t, SegmentRow>& gone) {
         last = rows.back().first;
         Change change = core_->change();
         for (const auto& [id, row] : rows) {
-            bool stale = gone.contains(row.home.segment);
+            bool stale = gone.contains(row.commit_record.segment);
             if (row.large) {
                 for (const Extent& extent : row.large->extents) {
                     stale |= gone.contains(extent.segment);
@@ -393,7 +394,7 @@ Result<void> Recovery::purge(const std::map<std::uint32_t, SegmentRow>& gone) {
             if (row.large) unseal(*row.large);
             // A shard is counted with the segment of its commit record, and a missing segment was
             // never added to the total.
-            if (gone.contains(row.home.segment)) core_->meters.add_shards(1);
+            if (gone.contains(row.commit_record.segment)) core_->meters.add_shards(1);
             ++purged;
         }
         TRY(commit(&change));
@@ -425,7 +426,8 @@ runtime::Task<Result<void>> Recovery::replay_all() {
     }
     for (const UnreadRange& range : unread_.earlier()) {
         const SegmentRef segment = core_->table.find(range.segment);
-        if (segment == nullptr || segment->epoch != range.epoch || !states_.contains(segment->id))
+        if (segment == nullptr || segment->generation != range.generation ||
+            !states_.contains(segment->id))
             continue;
         CO_TRY(co_await replay(segment, range.from, range.to));
     }
@@ -452,7 +454,7 @@ void Recovery::warn_if_short(const Segment& segment) const {
 
 runtime::Task<Result<void>> Recovery::replay(SegmentRef segment, std::uint64_t from,
                                              std::uint64_t to) {
-    Replay state{segment, Window(&core_->files, segment, from, to), from, from};
+    Replay state{segment, RecordIterator(&core_->files, segment, from, to), from, from};
     bool more = true;
     while (more) {
         // Other disks serve meanwhile, and what the page cache has is read without a pause.
@@ -499,8 +501,8 @@ runtime::Task<Result<void>> Recovery::replay_record(Change* change, Replay* stat
     segment.end = std::max<std::uint64_t>(segment.end, base::round_up(record.next, base::kBlock));
     std::string seal;
     if (record.header.kind == Kind::kSeal) seal = base::as_text(record.payload);
-    if (!seal.empty() && !without_epoch_.empty()) {
-        CO_TRY_ASSIGN(auto learned, co_await learn_epochs(seal));
+    if (!seal.empty() && !without_generation_.empty()) {
+        CO_TRY_ASSIGN(auto learned, co_await learn_generations(seal));
         if (!learned) co_return unread_.note(segment, record.header.offset, record.next);
     }
     auto applied = co_await apply(change, record.header, std::move(seal));
@@ -524,7 +526,7 @@ Result<void> Recovery::end_replay(const Replay& state, std::uint64_t to) {
 
 // Of the large segments without header and row that the seal names: it is right if its slices lie
 // there. False: the disk cannot read that either.
-runtime::Task<Result<bool>> Recovery::learn_epochs(std::string seal) {
+runtime::Task<Result<bool>> Recovery::learn_generations(std::string seal) {
     std::string_view in(seal);
     const auto geometry = decode_geometry(in);
     if (!geometry) co_return true;
@@ -532,15 +534,15 @@ runtime::Task<Result<bool>> Recovery::learn_epochs(std::string seal) {
     for (const Extent& extent : geometry->extents) {
         const std::uint32_t length = geometry->slice_length(stripe);
         stripe += extent.slices;
-        if (!without_epoch_.contains(extent.segment)) continue;
-        const SegmentFileRef file = without_epoch_.at(extent.segment);
+        if (!without_generation_.contains(extent.segment)) continue;
+        const SegmentFileRef file = without_generation_.at(extent.segment);
         CO_TRY_ASSIGN(const std::optional<base::Buffer> block,
                       co_await read_first_trailer(&core_->files, file, extent, length));
         if (!block) co_return false;
         const auto header = decode_header(block->bytes().last(kHeaderBytes));
-        if (!header || header->epoch != extent.epoch) continue;
-        without_epoch_.erase(extent.segment);
-        core_->table.put(add_segment({extent.segment, Lane::kLarge}, extent.epoch, file));
+        if (!header || header->generation != extent.generation) continue;
+        without_generation_.erase(extent.segment);
+        core_->table.put(add_segment({extent.segment, Lane::kLarge}, extent.generation, file));
     }
     co_return true;
 }
@@ -553,15 +555,15 @@ runtime::Task<Result<void>> Recovery::apply(Change* change, Header header, std::
     segment->last_sequence = std::max(segment->last_sequence, header.sequence);
     CO_TRY(co_await core_->index->hold(std::span(&id, 1)));
     CO_TRY_ASSIGN(const std::optional<Row> before, change->lookup(id));
-    if (before && before->home.segment == segment->id && before->home.offset == header.offset &&
-        !states_.contains(segment->id)) {
+    if (before && before->commit_record.segment == segment->id &&
+        before->commit_record.offset == header.offset && !states_.contains(segment->id)) {
         co_return fail(Code::kCorrupt, "the row of a segment is missing");
     }
     if (before && before->sequence >= header.sequence) co_return Result<void>();
     Row row;
     row.sequence = header.sequence;
     row.sealed_ms = header.sealed_ms;
-    row.home = {header.segment, header.offset, header.length};
+    row.commit_record = {header.segment, header.offset, header.length};
     if (header.kind == Kind::kSeal) {
         CO_TRY_ASSIGN(row.large, co_await check_seal(header, std::move(seal)));
         if (!row.large) co_return Result<void>();
@@ -585,7 +587,7 @@ runtime::Task<Result<std::optional<Geometry>>> Recovery::check_seal(Header heade
     }
     for (const Extent& extent : geometry->extents) {
         const SegmentRef segment = core_->table.find(extent.segment);
-        if (segment == nullptr || segment->epoch != extent.epoch) {
+        if (segment == nullptr || segment->generation != extent.generation) {
             co_return std::optional<Geometry>();
         }
     }
@@ -625,7 +627,7 @@ runtime::Task<Result<void>> Recovery::settle_all() {
         change.touch(id);
     }
     CO_TRY(commit(&change));
-    reclaimer_->note_death();
+    reclaimer_->note_dead_segment();
     co_return Result<void>();
 }
 

@@ -3,9 +3,9 @@
 // missing or damaged is rebuilt from the segments.
 //
 // It fails if segments that the index refers to are missing: most likely a disk is not mounted, and
-// dropping their rows would be irreversible. Unreadable sectors do not stop it (see unread.h). It
-// runs on the control loop before anything else of this store, so a step may also run on the thread
-// pool.
+// dropping their rows would be irreversible. Unreadable sectors do not stop it (see
+// unread_ranges.h). It runs on the control loop before anything else of this store, so a step may
+// also run on the thread pool.
 #pragma once
 
 #include <map>
@@ -16,9 +16,9 @@
 
 #include "shards/core.h"
 #include "shards/reclaim.h"
+#include "shards/record_iterator.h"
 #include "shards/scan.h"
-#include "shards/unread.h"
-#include "shards/window.h"
+#include "shards/unread_ranges.h"
 
 namespace hamster::shards {
 
@@ -31,7 +31,7 @@ class Recovery {
   private:
     struct Replay {  // of one range of a small segment
         SegmentRef segment;
-        Window window;
+        RecordIterator window;
         std::uint64_t gap = 0;   // the end of the last record that was taken
         std::uint64_t seen = 0;  // and of the last one whose header verifies
         // Held back until a later group proves that they were acknowledged.
@@ -46,8 +46,9 @@ class Recovery {
     runtime::Task<Result<void>> wipe_index();
     runtime::Task<Result<void>> open_segments();
     runtime::Task<Result<void>> open_segment(std::string file_name);
-    std::optional<std::uint64_t> epoch_without_header(SegmentName name, const SegmentHead& head);
-    SegmentRef add_segment(SegmentName name, std::uint64_t epoch, SegmentFileRef file);
+    std::optional<std::uint64_t> generation_without_header(SegmentName name,
+                                                           const SegmentHead& head);
+    SegmentRef add_segment(SegmentName name, std::uint64_t generation, SegmentFileRef file);
     [[nodiscard]] bool is_retired(const Segment& segment, const SegmentRow& row) const;
     [[nodiscard]] Result<void> check_missing() const;
     Result<void> adopt_states();
@@ -57,7 +58,7 @@ class Recovery {
     runtime::Task<Result<void>> replay(SegmentRef segment, std::uint64_t from, std::uint64_t to);
     runtime::Task<Result<void>> replay_record(Change* change, Replay* state, ScanRecord record);
     Result<void> end_replay(const Replay& state, std::uint64_t to);
-    runtime::Task<Result<bool>> learn_epochs(std::string seal);
+    runtime::Task<Result<bool>> learn_generations(std::string seal);
     runtime::Task<Result<void>> apply(Change* change, Header header, std::string seal);
     runtime::Task<Result<std::optional<Geometry>>> check_seal(Header header, std::string seal);
     runtime::Task<Result<void>> settle_all();
@@ -73,11 +74,11 @@ class Recovery {
     bool rebuild_ = false;
     bool purged_ = false;  // rows were dropped: a loss that was accepted once stays accepted
     std::uint64_t replayed_ = 0;
-    Unread unread_{core_};
+    UnreadRanges unread_{core_};
     std::vector<Hole> holes_;              // as the index has them
     std::vector<std::uint32_t> in_doubt_;  // small segments whose generation cannot be read
     // Large segments whose generation is unknown. A seal record may supply it.
-    std::map<std::uint32_t, SegmentFileRef> without_epoch_;
+    std::map<std::uint32_t, SegmentFileRef> without_generation_;
     std::map<std::uint32_t, SegmentRow> states_;   // as the index has them
     std::map<std::uint32_t, SegmentRef> opened_;   // files found
     std::map<std::uint32_t, std::uint64_t> size_;  // of those files

@@ -163,7 +163,9 @@ TEST_F(ReplaceTest, DamageIsNotCountedAgainOnceItIsReplacedOrRemoved) {
 TEST_F(ReplaceTest, ADamagedSealIsNoticed) {
     ASSERT_TRUE(is_ok(scene.put(shard(1), pattern(1, 3000))));
     ASSERT_TRUE(is_ok(scene.write(shard(2), 100, 30'000, 3, 30'000)));
-    const auto verify = [this](ShardId id) { return scene.call<void>(store().verify_home(id)); };
+    const auto verify = [this](ShardId id) {
+        return scene.call<void>(store().verify_commit_record(id));
+    };
     EXPECT_TRUE(is_ok(verify(shard(1))));
     EXPECT_TRUE(is_ok(verify(shard(2))));
     EXPECT_TRUE(fails_with(verify(shard(3)), Code::kNotFound));

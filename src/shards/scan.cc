@@ -22,7 +22,7 @@ ScanSkip skip_from(base::Bytes rest, std::uint64_t at) {
 }  // namespace
 
 ScanStep scan_step(base::Bytes window, std::uint64_t window_offset, std::uint64_t at, bool last,
-                   std::uint32_t segment, std::uint64_t epoch) {
+                   std::uint32_t segment, std::uint64_t generation) {
     HAMSTER_ASSERT(at >= window_offset && at - window_offset < window.size(), at, window_offset);
     const base::Bytes rest = window.subspan(at - window_offset);
     if (rest.size() < kHeaderBytes) {
@@ -31,7 +31,7 @@ ScanStep scan_step(base::Bytes window, std::uint64_t window_offset, std::uint64_
     }
     auto header = decode_header(rest.first(kHeaderBytes));
     if (!header || header->kind == Kind::kSegment) return skip_from(rest, at);
-    if (header->segment != segment || header->epoch != epoch || header->offset != at)
+    if (header->segment != segment || header->generation != generation || header->offset != at)
         return skip_from(rest, at);
     if (rest.size() < kHeaderBytes + std::size_t{header->length}) {
         if (last) return skip_from(rest, at);

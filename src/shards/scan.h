@@ -33,6 +33,6 @@ using ScanStep = std::variant<ScanRecord, ScanSkip, ScanMore>;
 // One step at file offset `at`. `window` holds the file's bytes from `window_offset`;
 // `last` when it reaches the end of the file. at < window_offset + window.size().
 ScanStep scan_step(base::Bytes window, std::uint64_t window_offset, std::uint64_t at, bool last,
-                   std::uint32_t segment, std::uint64_t epoch);
+                   std::uint32_t segment, std::uint64_t generation);
 
 }  // namespace hamster::shards

@@ -49,8 +49,8 @@ void SegmentTable::set_disk(Segment* segment, std::uint64_t bytes) {
 namespace {
 
 // Two copies, so that one damaged block does not cost the segment.
-base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t epoch, std::uint64_t sequence,
-                           std::uint8_t flags) {
+base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t generation,
+                           std::uint64_t sequence, std::uint8_t flags) {
     base::Buffer blocks(kSegmentStart);
     blocks.resize(kSegmentStart);
     std::memset(blocks.data(), 0, kSegmentStart);
@@ -58,7 +58,7 @@ base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t epoch, std
     header.kind = Kind::kSegment;
     header.flags = flags;
     header.segment = id;
-    header.epoch = epoch;
+    header.generation = generation;
     header.stripe = static_cast<std::uint32_t>(lane);
     header.sequence = sequence;
     header.payload_hash = hash_payload({});
@@ -68,22 +68,23 @@ base::Buffer header_blocks(std::uint32_t id, Lane lane, std::uint64_t epoch, std
     return blocks;
 }
 
-runtime::Task<Result<void>> write_header(runtime::File* file, SegmentName name, std::uint64_t epoch,
-                                         std::uint64_t sequence, std::uint8_t flags = 0) {
-    const base::Buffer blocks = header_blocks(name.id, name.lane, epoch, sequence, flags);
+runtime::Task<Result<void>> write_header(runtime::File* file, SegmentName name,
+                                         std::uint64_t generation, std::uint64_t sequence,
+                                         std::uint8_t flags = 0) {
+    const base::Buffer blocks = header_blocks(name.id, name.lane, generation, sequence, flags);
     std::vector<base::Bytes> pieces{blocks.bytes()};
     auto written = co_await file->write_durable(0, std::move(pieces));
     co_return written;
 }
 
 runtime::Task<Result<void>> fill_new(runtime::World* world, runtime::File* file, Directory* dir,
-                                     SegmentName name, std::uint64_t prewrite, std::uint64_t epoch,
-                                     std::uint64_t sequence) {
+                                     SegmentName name, std::uint64_t prewrite,
+                                     std::uint64_t generation, std::uint64_t sequence) {
     if (prewrite > 0) {
         CO_TRY(co_await file->allocate(0, prewrite, true));
     }
     const std::uint8_t flags = world->disk.copies_on_write() ? kSparse : 0;
-    CO_TRY(co_await write_header(file, name, epoch, sequence, flags));
+    CO_TRY(co_await write_header(file, name, generation, sequence, flags));
     const std::string path = segment_path(dir->path(), name.id, name.lane);
     CO_TRY(co_await world->disk.rename(path + std::string(kNewSuffix), path));
     auto synced = co_await dir->sync();
@@ -92,16 +93,16 @@ runtime::Task<Result<void>> fill_new(runtime::World* world, runtime::File* file,
 
 }  // namespace
 
-runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* files,
+runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, FileCache* files,
                                                  SegmentName name, std::uint64_t prewrite,
                                                  std::uint64_t sequence) {
     Directory* const dir = files->directory();
     const std::string path = segment_path(dir->path(), name.id, name.lane);
     const std::string temporary = path + std::string(kNewSuffix);
-    const std::uint64_t epoch = world->random.next();
+    const std::uint64_t generation = world->random.next();
     const std::uint64_t failures = dir->failures();
     CO_TRY_ASSIGN(OpenFile open, co_await files->create(temporary));
-    auto filled = co_await fill_new(world, open.get(), dir, name, prewrite, epoch, sequence);
+    auto filled = co_await fill_new(world, open.get(), dir, name, prewrite, generation, sequence);
     if (filled && dir->failures() != failures) {
         filled = fail(Code::kIo, "the directory failed to sync; the new name may be lost");
     }
@@ -115,23 +116,23 @@ runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* f
     }
     auto file = std::make_shared<SegmentFile>(name);
     files->adopt(file, open);
-    auto segment = std::make_shared<Segment>(name.id, name.lane, epoch, std::move(file));
+    auto segment = std::make_shared<Segment>(name.id, name.lane, generation, std::move(file));
     segment->writing = std::move(open);
     segment->disk = prewrite > 0 ? prewrite : kSegmentStart;
     segment->last_sequence = sequence;
     co_return segment;
 }
 
-runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* files,
+runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, FileCache* files,
                                                   SegmentRef old, std::uint64_t sequence) {
     HAMSTER_ASSERT(old->lane == Lane::kSmall && old->live == 0 && old->sealed, old->id, old->live);
-    const std::uint64_t epoch = world->random.next();
+    const std::uint64_t generation = world->random.next();
     CO_TRY_ASSIGN(OpenFile open, co_await files->open(old->file));
-    auto fresh = std::make_shared<Segment>(old->id, old->lane, epoch, old->file);
+    auto fresh = std::make_shared<Segment>(old->id, old->lane, generation, old->file);
     fresh->disk = old->disk;
     fresh->last_sequence = sequence;
     const SegmentName name{old->id, old->lane};
-    CO_TRY(co_await write_header(open.get(), name, epoch, sequence));
+    CO_TRY(co_await write_header(open.get(), name, generation, sequence));
     fresh->writing = std::move(open);
     co_return fresh;
 }

@@ -17,20 +17,20 @@
 
 #include "runtime/framed_read.h"
 #include "runtime/world.h"
-#include "shards/files.h"
-#include "shards/meters.h"
+#include "shards/file_cache.h"
 #include "shards/record.h"
+#include "shards/store_metrics.h"
 
 namespace hamster::shards {
 
 struct Segment {
-    Segment(std::uint32_t id_in, Lane lane_in, std::uint64_t epoch_in, SegmentFileRef file_in)
-        : id(id_in), lane(lane_in), epoch(epoch_in), file(std::move(file_in)) {}
+    Segment(std::uint32_t id_in, Lane lane_in, std::uint64_t generation_in, SegmentFileRef file_in)
+        : id(id_in), lane(lane_in), generation(generation_in), file(std::move(file_in)) {}
 
     const std::uint32_t id;
     const Lane lane;
     // Random, and new each time that the file is put to use, so that old records do not verify.
-    const std::uint64_t epoch;
+    const std::uint64_t generation;
     const SegmentFileRef file;  // Files opens it
 
     // Control loop only, from here on.
@@ -46,7 +46,7 @@ struct Segment {
     std::uint64_t syncs_ended = 0;
     std::optional<bool> is_sparse;  // from its header; nullopt until that is read
     Code poisoned_by = Code::kIo;
-    std::uint32_t pins = 0;  // unfinished writers with an extent here; unread.h
+    std::uint32_t pins = 0;  // unfinished writers with an extent here; unread_ranges.h
     bool sealed = false;     // takes no new records; reserved extents are still filled
     bool poisoned = false;   // a write failed: never written again
     bool dying = false;      // has no live record, and awaits recycling or deletion
@@ -59,7 +59,7 @@ using SegmentRef = std::shared_ptr<Segment>;
 class SegmentTable {
   public:
     using Map = std::map<std::uint32_t, SegmentRef>;
-    explicit SegmentTable(Meters* meters) : meters_(meters) {}
+    explicit SegmentTable(StoreMetrics* meters) : meters_(meters) {}
 
     [[nodiscard]] SegmentRef find(std::uint32_t id) const;
     // Valid until the next change.
@@ -71,7 +71,7 @@ class SegmentTable {
     void set_disk(Segment* segment, std::uint64_t bytes);
 
   private:
-    Meters* meters_;
+    StoreMetrics* meters_;
     mutable std::mutex mutex_;
     Map map_;  // changed under mutex_
 };
@@ -79,7 +79,7 @@ class SegmentTable {
 // Decides on read-ahead for readers that go through the segments roughly in order. It reads a whole
 // stretch once the stretch has had so many single reads as would take the same time, so few,
 // scattered reads stay small. Any loop may use it.
-class Sweep {
+class ReadAheadTracker {
   public:
     static constexpr std::uint64_t kStretchBytes = 4 << 20;
     static constexpr std::uint32_t kDenseReads = 4;
@@ -114,11 +114,11 @@ class Sweep {
 // Both coroutines below return a segment to write to, whose header is durable. A failure leaves no
 // file behind, or one that recovery removes. `prewrite` is the number of bytes to allocate and zero
 // for a small segment, and 0 for a large one.
-runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, Files* files,
+runtime::Task<Result<SegmentRef>> create_segment(runtime::World* world, FileCache* files,
                                                  SegmentName name, std::uint64_t prewrite,
                                                  std::uint64_t sequence);
 // Reuses the file of a dead small segment under a new generation.
-runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, Files* files,
+runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, FileCache* files,
                                                   SegmentRef old, std::uint64_t sequence);
 
 // What the beginning of a file says about it.

@@ -14,17 +14,17 @@ namespace {
 void scan_all(base::Bytes bytes, bool last) {
     // The segment and epoch of the first record that decodes, so that the fuzzer gets past them.
     std::uint32_t segment = 1;
-    std::uint64_t epoch = 1;
+    std::uint64_t generation = 1;
     if (const auto header = decode_header(bytes)) {
         segment = header->segment;
-        epoch = header->epoch;
+        generation = header->generation;
         std::byte again[kHeaderBytes];
         encode_header(*header, again);
         HAMSTER_ASSERT(std::equal(again, again + kHeaderBytes, bytes.begin()));
     }
     std::uint64_t at = kSegmentStart;
     while (at < kSegmentStart + bytes.size()) {
-        const ScanStep step = scan_step(bytes, kSegmentStart, at, last, segment, epoch);
+        const ScanStep step = scan_step(bytes, kSegmentStart, at, last, segment, generation);
         if (std::holds_alternative<ScanMore>(step)) return;
         const auto* record = std::get_if<ScanRecord>(&step);
         const std::uint64_t next = record != nullptr ? record->next : std::get<ScanSkip>(step).next;

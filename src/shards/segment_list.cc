@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "shards/window.h"
+#include "shards/record_iterator.h"
 
 namespace hamster::shards {
 
@@ -74,7 +74,7 @@ class SmallListing {
     // False: a record may be missing.
     runtime::Task<bool> read_records() {
         const std::uint64_t last_sequence = segment_->last_sequence;
-        Window window(&core_->files, segment_, kSegmentStart, end_);
+        RecordIterator window(&core_->files, segment_, kSegmentStart, end_);
         out_->read_bytes = end_;
         ChainEnd chain;
         bool is_unbroken = true;
@@ -94,8 +94,8 @@ class SmallListing {
             if (is_sound && header.kind == Kind::kSlice) {
                 out_->sound.push_back({id, header.length, 1, header.sealed_ms});
             }
-            const bool ends_window =
-                header.offset / Window::kWindowBytes != record->next / Window::kWindowBytes;
+            const bool ends_window = header.offset / RecordIterator::kWindowBytes !=
+                                     record->next / RecordIterator::kWindowBytes;
             if (ends_window || found_.size() % kListedPerTurn == 0) {
                 co_await core_->world->clock.sleep(runtime::Micros(0));
             }
@@ -107,7 +107,8 @@ class SmallListing {
         for (std::size_t i = first; i < std::min(found_.size(), first + kListedPerTurn); ++i) {
             const Found& one = found_[i];
             TRY_ASSIGN(const std::optional<Row> row, row_in(*rows_, one.id));
-            if (!row || row->home.segment != segment_->id || row->home.offset != one.offset)
+            if (!row || row->commit_record.segment != segment_->id ||
+                row->commit_record.offset != one.offset)
                 continue;
             ++live_;
             if (!one.is_sound) out_->doubtful.push_back(row->info(one.id));
@@ -122,8 +123,10 @@ class SmallListing {
         const auto take_some = [&]() -> Result<void> {
             TRY_ASSIGN(const auto rows, core_->index->rows(last, kRowsPerListingJob));
             for (const auto& [id, row] : rows) {
-                if (row.home.segment != segment_->id || row.home.offset >= end_) continue;
-                if (std::ranges::binary_search(found_, row.home.offset, {}, &Found::offset))
+                if (row.commit_record.segment != segment_->id || row.commit_record.offset >= end_)
+                    continue;
+                if (std::ranges::binary_search(found_, row.commit_record.offset, {},
+                                               &Found::offset))
                     continue;
                 out_->doubtful.push_back(row.info(id));
             }

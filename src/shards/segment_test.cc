@@ -3,17 +3,17 @@
 
 #include <gtest/gtest.h>
 
-#include "shards/meters.h"
+#include "shards/store_metrics.h"
 
 namespace hamster::shards {
 namespace {
 
 TEST(SegmentTable, AChangeCopiesNoOtherEntry) {
     base::Metrics metrics;
-    Meters meters(&metrics);
+    StoreMetrics meters(&metrics);
     SegmentTable table(&meters);
-    const auto put = [&table](std::uint32_t id, std::uint64_t epoch) {
-        table.put(std::make_shared<Segment>(id, Lane::kSmall, epoch, nullptr));
+    const auto put = [&table](std::uint32_t id, std::uint64_t generation) {
+        table.put(std::make_shared<Segment>(id, Lane::kSmall, generation, nullptr));
     };
     put(1, 1);
     const SegmentRef* const entry = &table.all().at(1);
@@ -21,7 +21,7 @@ TEST(SegmentTable, AChangeCopiesNoOtherEntry) {
     EXPECT_EQ(&table.all().at(1), entry);
     put(2, 2);  // recycled
     EXPECT_EQ(&table.all().at(1), entry);
-    EXPECT_EQ(table.find(2)->epoch, 2U);
+    EXPECT_EQ(table.find(2)->generation, 2U);
     table.erase(2);
     EXPECT_EQ(&table.all().at(1), entry);
     EXPECT_EQ(table.find(2), nullptr);

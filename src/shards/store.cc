@@ -136,12 +136,13 @@ runtime::Task<Result<bool>> StoreImpl::compact_one() {
     co_return done;
 }
 
-runtime::Task<Result<base::Buffer>> StoreImpl::read(ShardId id, std::uint32_t stripe, Ahead ahead) {
+runtime::Task<Result<base::Buffer>> StoreImpl::read(ShardId id, std::uint32_t stripe,
+                                                    ReadAhead ahead) {
     return read_slice(&core_, id, stripe, ahead);
 }
 
-runtime::Task<Result<void>> StoreImpl::verify_home(ShardId id) {
-    CO_TRY(co_await read_home(&core_, id));
+runtime::Task<Result<void>> StoreImpl::verify_commit_record(ShardId id) {
+    CO_TRY(co_await read_commit_record(&core_, id));
     co_return Result<void>();
 }
 
@@ -191,7 +192,7 @@ Result<std::optional<ShardInfo>> StoreImpl::peek(ShardId id) const {
 }
 
 void StoreImpl::share_among(std::size_t stores) {
-    const Share share = share_of(core_.options, stores);
+    const ResourceShare share = share_of(core_.options, stores);
     core_.files.set_limit(share.open_segments);
     if (stores != std::exchange(stores_, stores))
         core_.index->store()->resize_cache(share.cache_bytes);
@@ -217,9 +218,9 @@ Result<void> StoreImpl::check_space(std::size_t bytes) {
 runtime::Task<Result<void>> StoreImpl::put_here(std::shared_ptr<Append> record) {
     CO_TRY(check_space(record->payload.size()));
     record->sealed_ms = core_.world->clock.unix_ms();
-    core_.hang_watch.begin_wait(core_.world->clock.now());
+    core_.hang_detector.begin_wait(core_.world->clock.now());
     auto done = co_await small_.append(std::move(record));
-    core_.hang_watch.end_wait();
+    core_.hang_detector.end_wait();
     if (has_chores()) chores_.notify_all();
     CO_TRY(done);
     co_return Result<void>();
@@ -241,24 +242,24 @@ runtime::Task<Result<std::unique_ptr<Writer>>> StoreImpl::create_here(ShardId id
 runtime::Task<Result<void>> StoreImpl::append_here(std::shared_ptr<LargeWrite> write,
                                                    base::Buffer slice, std::uint64_t hash) {
     CO_TRY(check_space(slice.size()));
-    core_.hang_watch.begin_wait(core_.world->clock.now());
+    core_.hang_detector.begin_wait(core_.world->clock.now());
     auto done = co_await write->add(std::move(slice), hash);
-    core_.hang_watch.end_wait();
+    core_.hang_detector.end_wait();
     co_return done;
 }
 
 runtime::Task<Result<void>> StoreImpl::finish_here(std::shared_ptr<LargeWrite> write, Mode mode) {
-    core_.hang_watch.begin_wait(core_.world->clock.now());
+    core_.hang_detector.begin_wait(core_.world->clock.now());
     auto drained = co_await write->drain();
-    core_.hang_watch.end_wait();
+    core_.hang_detector.end_wait();
     CO_TRY(drained);  // the handle's end gives up what was written
     if (write->geometry().bytes == 0) co_return fail(Code::kInvalid, "a shard without slices");
     if (!write->geometry().is_sound()) co_return fail(Code::kTooLarge, "too many extents");
     auto seal = make_seal(write->id(), write->geometry(), core_.world->clock.unix_ms());
     seal->mode = mode;
-    core_.hang_watch.begin_wait(core_.world->clock.now());
+    core_.hang_detector.begin_wait(core_.world->clock.now());
     auto done = co_await small_.append(std::move(seal));
-    core_.hang_watch.end_wait();
+    core_.hang_detector.end_wait();
     if (has_chores()) chores_.notify_all();
     // A seal whose write failed may be on the disk all the same and be found by recovery. It would
     // take the place of a shard whose other slices are good, so what it seals must not be punched:
@@ -312,7 +313,7 @@ Result<void> StoreImpl::remove_chunk(std::span<const ShardId> ids) {
     if (is_read_only()) return {};
     reclaimer_.add(std::move(freed));
     reclaimer_.note_removals(erased);
-    reclaimer_.note_death();
+    reclaimer_.note_dead_segment();
     return {};
 }
 

@@ -45,16 +45,16 @@ enum class Mode : std::uint8_t {
 
 // A read-ahead hint: what the caller will read next. A hard disk fetches it now, without another
 // seek.
-struct Ahead {
+struct ReadAhead {
     static constexpr std::uint32_t kLongestRun = 64;  // slices; a seek adds 1/14 to their time
 
     std::uint32_t slices = 0;  // that follow in this shard
     bool neighbours = false;   // the shards that were written at about the same time
-    bool operator==(const Ahead&) const = default;
+    bool operator==(const ReadAhead&) const = default;
 
     // The hint for slice `at` of `count` that are read in order. The first slice of each `run`
     // requests the rest of that run.
-    static Ahead in_runs(std::uint32_t at, std::uint32_t count, std::uint32_t run) {
+    static ReadAhead in_runs(std::uint32_t at, std::uint32_t count, std::uint32_t run) {
         return {.slices = at % run == 0 ? std::min(run, count - at) - 1 : 0};
     }
 };
@@ -181,11 +181,11 @@ class Store {
     // One verified slice payload. kNotFound, kCorrupt (counted and logged), kIo. kUnavailable: its
     // file cannot be opened now, which says nothing about the slice.
     virtual runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
-                                                     Ahead ahead = {}) = 0;
+                                                     ReadAhead ahead = {}) = 0;
     // Reads and verifies the shard's commit record, which makes it exist. A scrub must check it
     // besides the slices, because a lost index is rebuilt from it. Fails with kNotFound, kCorrupt
     // (counted and logged), kIo or kUnavailable.
-    virtual runtime::Task<Result<void>> verify_home(ShardId id) = 0;
+    virtual runtime::Task<Result<void>> verify_commit_record(ShardId id) = 0;
     // Idempotent: absent shards are fine. Space is reclaimed in the background. Works on a full
     // disk.
     virtual runtime::Task<Result<void>> remove(std::vector<ShardId> ids) = 0;

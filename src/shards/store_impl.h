@@ -28,8 +28,8 @@ class StoreImpl final : public Store {
     runtime::Task<Result<std::unique_ptr<Writer>>> create(ShardId id, std::uint64_t expected_bytes,
                                                           Mode mode) override;
     runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
-                                             Ahead ahead) override;
-    runtime::Task<Result<void>> verify_home(ShardId id) override;
+                                             ReadAhead ahead) override;
+    runtime::Task<Result<void>> verify_commit_record(ShardId id) override;
     runtime::Task<Result<void>> remove(std::vector<ShardId> ids) override;
     [[nodiscard]] Result<std::optional<ShardInfo>> find(ShardId id) const override;
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
@@ -59,7 +59,7 @@ class StoreImpl final : public Store {
     [[nodiscard]] bool is_full() const override { return !is_read_only() && core_.space.is_full(); }
     [[nodiscard]] bool is_read_only() const override { return core_.options.is_read_only; }
     [[nodiscard]] bool hangs() const override {
-        return core_.hang_watch.hangs(core_.world->clock.now());
+        return core_.hang_detector.hangs(core_.world->clock.now());
     }
     runtime::Task<void> stop() override;
 

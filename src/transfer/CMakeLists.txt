@@ -1,12 +1,12 @@
 hamster_room(transfer
     SOURCES
-        baton_carrier.cc context.cc jobs.cc remotes.cc throttle.cc
+        fencing_token_sender.cc context.cc jobs.cc remotes.cc throttle.cc
         # import: the job
         import/compare_bucket.cc import/comparison.cc import/copier.cc import/copy_bucket.cc
         import/fetch.cc import/fetch_parts.cc import/imports.cc import/ledger.cc import/listed.cc
-        import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/verdicts.cc
-        import/rights_probe.cc import/walks.cc import/compare_stores.cc import/mending.cc
-        import/provenance.cc import/read_back.cc import/remove_shown.cc import/source_acls.cc
+        import/run.cc import/source_body.cc import/survey.cc import/tally.cc import/bucket_checks.cc
+        import/permission_probe.cc import/walks.cc import/compare_stores.cc import/lost_bytes_repair.cc
+        import/provenance.cc import/read_back.cc import/remove_deleted.cc import/source_acls.cc
 
         # a declaration: its file
         declaration/file.cc declaration/file_buckets.cc declaration/file_entities.cc
@@ -16,27 +16,27 @@ hamster_room(transfer
         declaration/yaml_policy.cc declaration/yaml_reader.cc declaration/yaml_writer.cc
 
         # what is compared and counted
-        import/counters.cc seen_version.cc
+        import/counters.cc observed_version.cc
 
         # import: settings and users
         import/bucket_settings.cc import/foreign_policy.cc import/minio_iam_file.cc
         import/minio_iam_plan.cc import/source_settings.cc
 
         # sites: the pairing
-        site/desk.cc site/envelope.cc site/alterations.cc site/errands.cc site/line.cc site/pairing.cc site/site_baton.cc site/site_jobs.cc
-        site/speaker.cc site/standing.cc site/token.cc
+        site/site_server.cc site/envelope.cc site/alterations.cc site/site_calls.cc site/site_connection.cc site/pairing.cc site/site_fencing_token.cc site/site_jobs.cc
+        site/site_client.cc site/pairing_status.cc site/token.cc
 
         # sites: settings and identities
         site/bucket_queue.cc site/description.cc site/description_check.cc site/description_steps.cc
-        site/description_text.cc site/follow_plan.cc site/follower.cc site/goal.cc
-        site/goal_adoption.cc site/goal_buckets.cc site/goal_cluster.cc site/goal_entities.cc
-        site/goal_own_changes.cc site/goal_wider_ones.cc site/old_grants.cc
-        site/goal_keys.cc site/goal_removals.cc site/harmless.cc site/heard.cc site/telling.cc
+        site/description_text.cc site/sync_plan.cc site/settings_sync_job.cc site/target_state.cc
+        site/target_state_adoption.cc site/target_state_buckets.cc site/target_state_cluster.cc site/target_state_entities.cc
+        site/target_state_own_changes.cc site/target_state_excess_rights.cc site/stale_grants.cc
+        site/target_state_keys.cc site/target_state_removals.cc site/harmless.cc site/description_items.cc site/description_sync.cc
 
         # replication: the sender
         replication/destination.cc replication/link_connection.cc replication/link_queue.cc
-        replication/link_sender.cc replication/link_settlement.cc replication/links.cc
-        replication/link_terms.cc replication/local_body.cc replication/shipments.cc
+        replication/link_sender.cc replication/link_result_writer.cc replication/links.cc
+        replication/link_rules.cc replication/local_body.cc replication/outgoing_versions.cc
         replication/shared_client.cc replication/to_site.cc
 
         # replication: to another Hamster
@@ -53,16 +53,16 @@ hamster_room(transfer
     DEPS hamster_feed hamster_iam ext_boost_json ext_zlib ext_pugixml ext_yaml)
 hamster_test(transfer
     SOURCES
-        import/imports_test.cc throttle_test.cc baton_carrier_test.cc
+        import/imports_test.cc throttle_test.cc fencing_token_sender_test.cc
         site/sealing_test.cc declaration/file_test.cc
         # import: the job
-        import/comparison_test.cc seen_version_test.cc
+        import/comparison_test.cc observed_version_test.cc
 
         # import: settings and users
         import/access_import_test.cc
 
         # sites: settings and identities
-        site/goal_buckets_test.cc site/goal_identities_test.cc site/telling_test.cc
+        site/target_state_buckets_test.cc site/target_state_identities_test.cc site/description_sync_test.cc
 
         # replication: the sender
         replication/link_sender_test.cc

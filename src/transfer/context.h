@@ -18,7 +18,7 @@
 #include "crypto/secret_ring.h"
 #include "http/proxy.h"
 #include "jobs/backoff.h"
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "keys/key_ring.h"
 #include "meta/group.h"
 #include "objects/service.h"
@@ -44,7 +44,7 @@ struct Options {
     http::Proxies proxies;                      // for requests to other stores
 };
 
-class BatonCarrier;
+class FencingTokenSender;
 
 struct Context {
     runtime::World* world = nullptr;
@@ -63,8 +63,8 @@ struct Context {
     // RiskSurvey::next_page(); any loop. Empty only in tests.
     std::function<runtime::Task<Result<reconcile::RiskPage>>(reconcile::VersionPlace)>
         survey_risks = {};
-    const jobs::Outlet* outlet = nullptr;
-    BatonCarrier* batons = nullptr;  // set by Jobs; null in an admin operation
+    const jobs::EgressGate* egress_gate = nullptr;
+    FencingTokenSender* fencing_tokens = nullptr;  // set by Jobs; null in an admin operation
     std::function<bool(const std::string&)> is_root_key = {};  // by its id; any thread
 
     [[nodiscard]] runtime::Time now() const { return world->clock.now(); }

@@ -3,10 +3,10 @@
 #include <chrono>
 #include <utility>
 
-#include "transfer/baton_carrier.h"
+#include "transfer/fencing_token_sender.h"
 #include "transfer/import/imports.h"
 #include "transfer/replication/links.h"
-#include "transfer/site/follower.h"
+#include "transfer/site/settings_sync_job.h"
 #include "transfer/site/site_jobs.h"
 
 namespace hamster::transfer {
@@ -19,9 +19,11 @@ namespace {
 jobs::Step note_copied_receiver(const Context* context) {
     const auto view = co_await context->metadata->view();
     CO_TRY(view);
-    CO_TRY_ASSIGN(const auto senders, meta::batons_of_kind(*view, meta::kBatonReceived));
-    if (senders.empty() || !jobs::is_shut(context->outlet)) co_return jobs::Next::done();
-    CO_TRY_ASSIGN(auto move, meta::put_baton_of_move(*view, context->world->random.next()));
+    CO_TRY_ASSIGN(const auto senders,
+                  meta::fencing_tokens_of_kind(*view, meta::kReceivedFencingToken));
+    if (senders.empty() || !jobs::is_egress_closed(context->egress_gate))
+        co_return jobs::Next::done();
+    CO_TRY_ASSIGN(auto move, meta::put_move_fencing_token(*view, context->world->random.next()));
     CO_TRY(co_await context->metadata->propose(std::move(move)));
     co_return jobs::Next::done();
 }
@@ -33,14 +35,14 @@ Jobs::Jobs(runtime::World* control, jobs::Runner* runner, Context context)
     context_.is_stopping = [this] { return group_.is_ending(); };
     on_control_ = context_;
     on_control_.world = control;
-    batons_ = std::make_shared<BatonCarrier>(&context_);
-    context_.batons = batons_.get();
+    fencing_tokens_ = std::make_shared<FencingTokenSender>(&context_);
+    context_.fencing_tokens = fencing_tokens_.get();
 }
 
 void Jobs::start() {
-    if (jobs::is_shut(context_.outlet)) {
+    if (jobs::is_egress_closed(context_.egress_gate)) {
         group_.add({.name = "note-copy",
-                    .who = jobs::Who::kLeader,
+                    .who = jobs::RunsOn::kLeader,
                     .is_chore = true,
                     .every = std::chrono::milliseconds(context_.options.look_every_ms),
                     .loop = context_.world,
@@ -48,7 +50,7 @@ void Jobs::start() {
     }
     group_.add(site_spec(&context_));
     group_.add(site_upkeep_spec(&context_));
-    group_.add(follower_spec(&context_));
+    group_.add(settings_sync_spec(&context_));
     group_.add(import_spec(&context_));
     group_.add(links_spec(&context_, on_control_.world, &group_));
 }

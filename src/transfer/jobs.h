@@ -26,7 +26,7 @@ class Jobs {
   private:
     Context context_;
     Context on_control_;
-    std::shared_ptr<BatonCarrier> batons_;
+    std::shared_ptr<FencingTokenSender> fencing_tokens_;
     jobs::Group group_;
 };
 

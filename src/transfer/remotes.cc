@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "feed/webhooks/address.h"
 #include "meta/schema/replication.h"
 
@@ -62,11 +62,12 @@ Result<std::string> remote_url(std::string_view typed) {
 
 Result<std::unique_ptr<s3client::Client>> client_for(const Context& context,
                                                      const proto::Remote& remote) {
-    TRY(jobs::pass_outlet(context.outlet));
+    TRY(jobs::check_egress_gate(context.egress_gate));
     TRY_ASSIGN(const http::Url url, http::parse_url(remote.url()));
-    s3client::Store store{.origin = url.origin,
-                          .is_virtual_hosted = remote.is_virtual_hosted(),
-                          .patience = std::chrono::milliseconds(context.options.answer_within_ms)};
+    s3client::Store store{
+        .origin = url.origin,
+        .is_virtual_hosted = remote.is_virtual_hosted(),
+        .step_timeout = std::chrono::milliseconds(context.options.answer_within_ms)};
     store.identity.access_key_id = remote.access_key_id();
     TRY_ASSIGN(store.identity.secret, open_remote_secret(context, remote));
     if (std::string& secret = store.identity.secret; remote.token_bytes() > 0) {

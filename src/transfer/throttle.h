@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "jobs/pace.h"
+#include "jobs/rate_limiter.h"
 #include "transfer/context.h"
 
 namespace hamster::transfer {
@@ -20,7 +20,7 @@ class Throttle {
     static constexpr runtime::Micros kYield = std::chrono::milliseconds(200);
 
     // `context` and `pace` must outlive it. All links to one remote share one rate limiter, `pace`.
-    Throttle(const Context* context, jobs::Pace* pace, jobs::Pace::Pause pause)
+    Throttle(const Context* context, jobs::RateLimiter* pace, jobs::RateLimiter::Pause pause)
         : context_(context), pace_(pace), pause_(std::move(pause)) {}
 
     // Waits until `bytes` may be transferred. Call it for each piece of a body, and with 0 before a
@@ -32,8 +32,8 @@ class Throttle {
 
   private:
     const Context* context_;
-    jobs::Pace* pace_;
-    jobs::Pace::Pause pause_;
+    jobs::RateLimiter* pace_;
+    jobs::RateLimiter::Pause pause_;
     std::size_t held_for_clients_ = 0;  // these two count callers
     std::size_t held_for_rate_ = 0;
     std::uint64_t bytes_passed_ = 0;

@@ -12,7 +12,7 @@ namespace {
 runtime::Task<void> take_ten(const Context* context, std::uint64_t bytes_per_s,
                              std::int64_t* took_ms) {
     const jobs::Job job(context->world, {});
-    jobs::Pace pace(&context->world->clock);
+    jobs::RateLimiter pace(&context->world->clock);
     Throttle throttle(context, &pace, [&job](runtime::Micros time) { return job.pause(time); });
     pace.set_rate(bytes_per_s);
     const runtime::Time began = context->world->clock.now();

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/reason.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::wal {
 namespace {
@@ -16,13 +16,13 @@ using runtime::Task;
 // Blocks of one file. Behind so many, a window that fails counts as unreadable as a whole.
 constexpr std::size_t kMostUnreadableBlocks = 256;
 
-Task<Result<FileHeader>> read_header(runtime::File* file, std::uint64_t epoch) {
+Task<Result<FileHeader>> read_header(runtime::File* file, std::uint64_t file_number) {
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
-    CO_TRY_ASSIGN(auto read, co_await read_patiently(file, 0, block.writable()));
+    CO_TRY_ASSIGN(auto read, co_await read_with_retries(file, 0, block.writable()));
     auto header = decode_file_header(block.bytes().first(read));
-    if (header && header->epoch != epoch) {
-        header = fail(Code::kCorrupt, fmt::format("holds file {}", header->epoch));
+    if (header && header->file_number != file_number) {
+        header = fail(Code::kCorrupt, fmt::format("holds file {}", header->file_number));
     }
     if (!header) co_return fail(std::move(header).error(), "at offset 0");
     co_return header;
@@ -30,12 +30,12 @@ Task<Result<FileHeader>> read_header(runtime::File* file, std::uint64_t epoch) {
 
 Task<Result<std::size_t>> read_window(runtime::File* file, std::uint64_t offset,
                                       base::MutableBytes out, FileScan* scan) {
-    auto whole = co_await read_patiently(file, offset, out);
+    auto whole = co_await read_with_retries(file, offset, out);
     if (whole || whole.error().code != Code::kCorrupt) co_return whole;
     for (std::size_t at = 0; at < out.size(); at += base::kBlock) {
         const base::MutableBytes block = out.subspan(at, base::kBlock);
         if (scan->unreadable().size() < kMostUnreadableBlocks) {
-            auto read = co_await read_patiently(file, offset + at, block);
+            auto read = co_await read_with_retries(file, offset + at, block);
             if (read && *read == block.size()) continue;
             if (!read && read.error().code != Code::kCorrupt) co_return read;
         }
@@ -62,20 +62,20 @@ Task<bool> ends_in_zeros(runtime::File* file, std::uint64_t bytes, std::uint64_t
     if (used + base::kBlock >= bytes) co_return false;
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
-    auto read = co_await read_patiently(file, bytes - base::kBlock, block.writable());
+    auto read = co_await read_with_retries(file, bytes - base::kBlock, block.writable());
     const auto is_zero = [](std::byte byte) { return byte == std::byte{0}; };
     co_return read && *read == base::kBlock&& std::ranges::all_of(block.bytes(), is_zero);
 }
 
 // Without a file where the replay goes on behind a damaged header.
-Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::uint64_t epoch,
+Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::uint64_t file_number,
                                    std::uint64_t file_bytes, Replay* replay) {
     auto opened = co_await disk->open(path, runtime::Disk::Mode::kReadWrite);
     if (!opened && opened.error().reason == Reason::kReadOnlyFileSystem)
         opened = co_await disk->open(path, runtime::Disk::Mode::kRead);
     CO_TRY_ASSIGN(auto file, opened);
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
-    auto header = co_await read_header(file.get(), epoch);
+    auto header = co_await read_header(file.get(), file_number);
     if (!header) {
         if (header.error().code != Code::kCorrupt) co_return fail(header.error(), path);
         CO_TRY(replay->note_damage(path + ": " + header.error().context));
@@ -90,9 +90,9 @@ Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::u
             replay->note_doubt(fmt::format(
                 "{}: cut short at offset {} or later, and filled with zeros", path, scan.end()));
     }
-    auto entry =
-        std::make_shared<LogFile>(LogFile{epoch, header->seed(), size / base::kBlock * base::kBlock,
-                                          scan.groups() > 0, std::move(file)});
+    auto entry = std::make_shared<LogFile>(LogFile{file_number, header->seed(),
+                                                   size / base::kBlock * base::kBlock,
+                                                   scan.groups() > 0, std::move(file)});
     if (size < header->bytes) entry->flaw = "cut short";
     const auto unread = scan.unreadable().lower_bound(scan.end());
     if (unread != scan.unreadable().end()) {
@@ -105,21 +105,22 @@ Task<Result<WalkedFile>> walk_file(runtime::Disk* disk, std::string path, std::u
 }  // namespace
 
 Task<Result<std::vector<WalkedFile>>> walk_files(runtime::Disk* disk, std::string dir,
-                                                 std::vector<std::uint64_t> epochs,
+                                                 std::vector<std::uint64_t> file_numbers,
                                                  std::uint64_t file_bytes, Replay* replay) {
     std::vector<WalkedFile> files;
-    for (const std::uint64_t epoch : epochs) {
-        const std::string path = dir + "/" + file_name(epoch);
-        CO_TRY_ASSIGN(auto walked, co_await walk_file(disk, path, epoch, file_bytes, replay));
+    for (const std::uint64_t file_number : file_numbers) {
+        const std::string path = dir + "/" + file_name(file_number);
+        CO_TRY_ASSIGN(auto walked, co_await walk_file(disk, path, file_number, file_bytes, replay));
         if (!walked.file) continue;
         // A file is recycled only once a later one holds a group, so only file 1 may start empty.
-        if (epoch == epochs.front() && epoch > 1 && !walked.file->has_groups) {
+        if (file_number == file_numbers.front() && file_number > 1 && !walked.file->has_groups) {
             CO_TRY(replay->note_damage(
                 fmt::format("{}: damaged at offset {}: no group", path, walked.end)));
         }
-        const bool goes_on = walked.has_trailer || epoch != epochs.back();
-        if (goes_on && !std::ranges::binary_search(epochs, epoch + 1)) {
-            CO_TRY(replay->note_damage(fmt::format("{}/{} is missing", dir, file_name(epoch + 1))));
+        const bool goes_on = walked.has_trailer || file_number != file_numbers.back();
+        if (goes_on && !std::ranges::binary_search(file_numbers, file_number + 1)) {
+            CO_TRY(replay->note_damage(
+                fmt::format("{}/{} is missing", dir, file_name(file_number + 1))));
         }
         files.push_back(std::move(walked));
     }

@@ -19,11 +19,11 @@ struct WalkedFile {
     bool has_trailer = false;
 };
 
-// `epochs` are the numbers of the files, ascending. `file_bytes` is the size of files whose header
-// does not state one. A file whose header is damaged is left out. The caller must call
+// `file_numbers` are the numbers of the files, ascending. `file_bytes` is the size of files whose
+// header does not state one. A file whose header is damaged is left out. The caller must call
 // Replay::check_end() afterwards.
 runtime::Task<Result<std::vector<WalkedFile>>> walk_files(runtime::Disk* disk, std::string dir,
-                                                          std::vector<std::uint64_t> epochs,
+                                                          std::vector<std::uint64_t> file_numbers,
                                                           std::uint64_t file_bytes, Replay* replay);
 
 }  // namespace hamster::wal

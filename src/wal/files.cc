@@ -14,22 +14,25 @@ namespace {
 constexpr std::string_view kLogSuffix = ".wal";
 constexpr std::string_view kFreeSuffix = ".free";
 constexpr std::string_view kFlawedFile = "flawed";
-constexpr std::size_t kEpochDigits = 16;
+constexpr std::size_t kFileNumberDigits = 16;
 
-std::string stem_of(std::uint64_t epoch) { return fmt::format("{:016x}", epoch); }
+std::string stem_of(std::uint64_t file_number) { return fmt::format("{:016x}", file_number); }
 
 }  // namespace
 
-std::optional<std::uint64_t> epoch_of(std::string_view name) {
-    const auto raw = base::hex_decode(name.substr(0, kEpochDigits));
+std::optional<std::uint64_t> file_number_of(std::string_view name) {
+    const auto raw = base::hex_decode(name.substr(0, kFileNumberDigits));
     if (!raw || raw->size() != sizeof(std::uint64_t)) {
         return std::nullopt;
     }
-    const std::uint64_t epoch = base::get_be64(raw->data());
-    return stem_of(epoch) + std::string(kLogSuffix) == name ? std::optional(epoch) : std::nullopt;
+    const std::uint64_t file_number = base::get_be64(raw->data());
+    return stem_of(file_number) + std::string(kLogSuffix) == name ? std::optional(file_number)
+                                                                  : std::nullopt;
 }
 
-std::string file_name(std::uint64_t epoch) { return stem_of(epoch) + std::string(kLogSuffix); }
+std::string file_name(std::uint64_t file_number) {
+    return stem_of(file_number) + std::string(kLogSuffix);
+}
 
 runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offset, bool is_left) {
     base::Buffer block(base::kBlock);
@@ -41,12 +44,12 @@ runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offse
 }
 
 // Far from the last groups, so that one fault seldom takes both.
-runtime::Task<Result<void>> set_receipt(const LogFile* file, std::uint64_t end,
-                                        std::uint64_t number) {
+runtime::Task<Result<void>> set_sync_mark(const LogFile* file, std::uint64_t end,
+                                          std::uint64_t number) {
     const std::uint64_t offset = std::max(file->size - base::kBlock, end);
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
-    encode_receipt(file->seed, offset, number, block.writable());
+    encode_sync_mark(file->seed, offset, number, block.writable());
     std::vector<base::Bytes> pieces{block.bytes()};
     co_return co_await file->file->write_durable(offset, std::move(pieces));
 }
@@ -62,15 +65,15 @@ std::string Files::path(std::string_view name) const { return fmt::format("{}/{}
 
 runtime::Task<Result<Recovered>> Files::open() {
     CO_TRY(co_await make_dirs());
-    CO_TRY_ASSIGN(auto epochs, co_await take_inventory());
-    if (epochs.empty()) {
+    CO_TRY_ASSIGN(auto file_numbers, co_await take_inventory());
+    if (file_numbers.empty()) {
         CO_TRY_ASSIGN(auto file, co_await make(1));
         Recovered fresh;
         fresh.files.push_back(std::move(file));
         fresh.offset = base::kBlock;
         co_return fresh;
     }
-    co_return co_await recover(std::move(epochs));
+    co_return co_await recover(std::move(file_numbers));
 }
 
 runtime::Task<Result<void>> Files::make_dirs() {
@@ -87,11 +90,11 @@ runtime::Task<Result<void>> Files::make_dirs() {
 
 runtime::Task<Result<std::vector<std::uint64_t>>> Files::take_inventory() {
     CO_TRY_ASSIGN(const auto names, co_await world_->disk.list(dir_));
-    std::vector<std::uint64_t> epochs;
+    std::vector<std::uint64_t> file_numbers;
     std::vector<std::string> leftovers;
     for (const std::string& name : names) {
-        if (const auto epoch = epoch_of(name)) {
-            epochs.push_back(*epoch);
+        if (const auto file_number = file_number_of(name)) {
+            file_numbers.push_back(*file_number);
         } else if (name.ends_with(kFreeSuffix) && free_.size() < spare_files_) {
             free_.push_back(name);
         } else if (name != kFlawedFile) {
@@ -101,12 +104,12 @@ runtime::Task<Result<std::vector<std::uint64_t>>> Files::take_inventory() {
     for (const std::string& name : leftovers) {
         CO_TRY(co_await remove(name));
     }
-    co_return epochs;
+    co_return file_numbers;
 }
 
-runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epochs) {
+runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> file_numbers) {
     Recovered out;
-    CO_TRY_ASSIGN(auto walked, co_await walk_files(&world_->disk, dir_, std::move(epochs),
+    CO_TRY_ASSIGN(auto walked, co_await walk_files(&world_->disk, dir_, std::move(file_numbers),
                                                    file_bytes_, &out.replay));
     CO_TRY(out.replay.check_end());
     if (!out.replay.torn().empty()) {
@@ -123,7 +126,7 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
         if (!one.file->flaw.empty()) {
             LOG_WARN("wal",
                      "{}: {} at offset {}, behind its records: nothing is lost. Check the disk",
-                     path(file_name(one.file->epoch)), one.file->flaw, one.file->size);
+                     path(file_name(one.file->file_number)), one.file->flaw, one.file->size);
         }
         out.files.push_back(one.file);
     }
@@ -133,7 +136,7 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
             const WalkedFile& before = walked[walked.size() - 2];
             if (before.has_trailer)
                 done = co_await set_trailer(before.file.get(), before.end, false);
-            if (done) done = co_await retire(out.files.back()->epoch);
+            if (done) done = co_await retire(out.files.back()->file_number);
             out.files.pop_back();
         }
         CO_TRY(done);
@@ -144,11 +147,11 @@ runtime::Task<Result<Recovered>> Files::recover(std::vector<std::uint64_t> epoch
     co_return out;
 }
 
-runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch) {
+runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t file_number) {
     std::string name;
     CO_TRY_ASSIGN(auto file, co_await reuse(&name));
     if (!file) {
-        name = stem_of(epoch) + ".new";
+        name = stem_of(file_number) + ".new";
         auto blank = co_await blank_file(name);
         if (!blank) {
             auto removed = co_await remove(name);  // give a full disk its space back
@@ -157,7 +160,7 @@ runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch)
         }
         file = std::move(*blank);
     }
-    const FileHeader header{epoch, world_->random.next(), file_bytes_};
+    const FileHeader header{file_number, world_->random.next(), file_bytes_};
     base::Buffer block(base::kBlock);
     block.resize(base::kBlock);
     std::ranges::fill(block.writable(), std::byte{0xFF});  // so that zeros there are damage
@@ -166,11 +169,11 @@ runtime::Task<Result<std::shared_ptr<LogFile>>> Files::make(std::uint64_t epoch)
     encode_file_header(header, block.writable());
     std::vector<base::Bytes> pieces{block.bytes()};
     CO_TRY(co_await file->write_durable(0, std::move(pieces)));
-    CO_TRY(co_await world_->disk.rename(path(name), path(file_name(epoch))));
+    CO_TRY(co_await world_->disk.rename(path(name), path(file_name(file_number))));
     CO_TRY(co_await world_->disk.sync_dir(dir_));
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     co_return std::make_shared<LogFile>(
-        LogFile{epoch, header.seed(), size, false, std::move(file)});
+        LogFile{file_number, header.seed(), size, false, std::move(file)});
 }
 
 runtime::Task<Result<std::unique_ptr<runtime::File>>> Files::reuse(std::string* name) {
@@ -196,21 +199,21 @@ runtime::Task<Result<std::unique_ptr<runtime::File>>> Files::blank_file(std::str
     co_return std::move(file);
 }
 
-runtime::Task<Result<void>> Files::recycle(std::uint64_t epoch) {
+runtime::Task<Result<void>> Files::recycle(std::uint64_t file_number) {
     const bool keep = free_.size() < spare_files_;
-    const std::string name = file_name(epoch);
+    const std::string name = file_name(file_number);
     if (!keep) {
         co_return co_await remove(name);
     }
-    const std::string spare = stem_of(epoch) + std::string(kFreeSuffix);
+    const std::string spare = stem_of(file_number) + std::string(kFreeSuffix);
     CO_TRY(co_await world_->disk.rename(path(name), path(spare)));
     CO_TRY(co_await world_->disk.sync_dir(dir_));
     free_.push_back(spare);
     co_return Result<void>{};
 }
 
-runtime::Task<Result<void>> Files::retire(std::uint64_t epoch) {
-    CO_TRY(co_await world_->disk.rename(path(file_name(epoch)), path(kFlawedFile)));
+runtime::Task<Result<void>> Files::retire(std::uint64_t file_number) {
+    CO_TRY(co_await world_->disk.rename(path(file_name(file_number)), path(kFlawedFile)));
     co_return co_await world_->disk.sync_dir(dir_);
 }
 

@@ -19,7 +19,7 @@
 namespace hamster::wal {
 
 struct LogFile {
-    std::uint64_t epoch = 0;
+    std::uint64_t file_number = 0;
     std::uint64_t seed = 0;
     std::uint64_t size = 0;   // as far as it can be used
     bool has_groups = false;  // at least one group is durable in it
@@ -27,8 +27,8 @@ struct LogFile {
     std::string_view flaw{};  // a literal that says what is wrong at `size`; empty: nothing
 };
 
-std::string file_name(std::uint64_t epoch);  // without the directory
-std::optional<std::uint64_t> epoch_of(std::string_view name);
+std::string file_name(std::uint64_t file_number);  // without the directory
+std::optional<std::uint64_t> file_number_of(std::string_view name);
 
 // Durably writes (`is_left`) or erases the trailer at `offset`, after the file's groups. It says
 // that the log continues in the next file.
@@ -36,8 +36,8 @@ runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offse
 
 // Durably writes the sync mark, which says that the groups up to `number`, ending at `end`, are
 // complete.
-runtime::Task<Result<void>> set_receipt(const LogFile* file, std::uint64_t end,
-                                        std::uint64_t number);
+runtime::Task<Result<void>> set_sync_mark(const LogFile* file, std::uint64_t end,
+                                          std::uint64_t number);
 
 // What opening found. `files` have consecutive numbers; the last may be prepared but unused.
 struct Recovered {
@@ -56,19 +56,19 @@ class Files {
     runtime::Task<Result<Recovered>> open();
     // Creates the file with this number, from a recycled one if there is one. Durable when it
     // returns.
-    runtime::Task<Result<std::shared_ptr<LogFile>>> make(std::uint64_t epoch);
+    runtime::Task<Result<std::shared_ptr<LogFile>>> make(std::uint64_t file_number);
     // Takes a file out of the log: kept for reuse, or removed when enough are.
-    runtime::Task<Result<void>> recycle(std::uint64_t epoch);
+    runtime::Task<Result<void>> recycle(std::uint64_t file_number);
     // The same for a damaged file. The last such file is kept under another name, so that no other
     // file gets its bad sectors.
-    runtime::Task<Result<void>> retire(std::uint64_t epoch);
+    runtime::Task<Result<void>> retire(std::uint64_t file_number);
 
   private:
     runtime::Task<Result<void>> make_dirs();
     // Returns the numbers of the log's files in order. It removes leftovers and remembers free
     // files.
     runtime::Task<Result<std::vector<std::uint64_t>>> take_inventory();
-    runtime::Task<Result<Recovered>> recover(std::vector<std::uint64_t> epochs);
+    runtime::Task<Result<Recovered>> recover(std::vector<std::uint64_t> file_numbers);
     runtime::Task<Result<std::unique_ptr<runtime::File>>> blank_file(std::string name);
     // A free file of the wanted size, or null.
     runtime::Task<Result<std::unique_ptr<runtime::File>>> reuse(std::string* name);

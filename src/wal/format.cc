@@ -19,9 +19,9 @@ using base::store_le64;
 constexpr std::uint64_t kFileMagic = 0x4C41574D41482E01ULL;  // "\x01.HAMWAL", little endian
 constexpr std::uint32_t kGroupMagic = 0x47574148;            // "HAWG", little endian
 constexpr std::uint32_t kTrailerMagic = 0x54574148;          // "HAWT", little endian
-constexpr std::uint32_t kReceiptMagic = 0x52574148;          // "HAWR", little endian
-constexpr std::size_t kReceiptBytes = 24;  // within one sector, so that a torn write leaves one
-constexpr std::size_t kChecksumBytes = 8;  // first in every header
+constexpr std::uint32_t kSyncMarkMagic = 0x52574148;         // "HAWR", little endian
+constexpr std::size_t kSyncMarkBytes = 24;  // within one sector, so that a torn write leaves one
+constexpr std::size_t kChecksumBytes = 8;   // first in every header
 
 static_assert(kGroupHeaderBytes % kRecordAlign == 0);
 static_assert(kRecordHeaderBytes % kRecordAlign == 0);
@@ -36,7 +36,7 @@ std::uint64_t checksum_at(base::Bytes bytes, std::uint64_t seed, std::uint64_t o
 std::uint64_t FileHeader::seed() const {
     if (base::planted(base::Bug::kWalStaleRecord)) return 1;
     std::array<std::byte, 16> raw;
-    store_le64(raw.data(), epoch);
+    store_le64(raw.data(), file_number);
     store_le64(raw.data() + 8, salt);
     return base::xxh3_64(raw);
 }
@@ -44,12 +44,12 @@ std::uint64_t FileHeader::seed() const {
 // checksum 0 | magic 8 | version 16 | block size 20 | file number 24 | salt 32 | bytes 40 | zeros
 void encode_file_header(const FileHeader& header, base::MutableBytes block) {
     HAMSTER_ASSERT(block.size() == base::kBlock, block.size());
-    HAMSTER_ASSERT(header.epoch > 0);
+    HAMSTER_ASSERT(header.file_number > 0);
     std::memset(block.data(), 0, block.size());
     store_le64(block.data() + 8, kFileMagic);
     store_le32(block.data() + 16, kFormatVersion);
     store_le32(block.data() + 20, base::kBlock);
-    store_le64(block.data() + 24, header.epoch);
+    store_le64(block.data() + 24, header.file_number);
     store_le64(block.data() + 32, header.salt);
     store_le64(block.data() + 40, header.bytes);
     store_le64(block.data(), base::xxh3_64(block.subspan(kChecksumBytes)));
@@ -70,7 +70,7 @@ Result<FileHeader> decode_file_header(base::Bytes block) {
     }
     FileHeader header{load_le64(block.data() + 24), load_le64(block.data() + 32),
                       load_le64(block.data() + 40)};
-    if (header.epoch == 0) {
+    if (header.file_number == 0) {
         return fail(Code::kCorrupt, "its header has no epoch");
     }
     return header;
@@ -90,19 +90,19 @@ bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset) {
                checksum_at(bytes.first(base::kBlock).subspan(kChecksumBytes), seed, offset);
 }
 
-void encode_receipt(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
-                    base::MutableBytes block) {
+void encode_sync_mark(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
+                      base::MutableBytes block) {
     HAMSTER_ASSERT(block.size() == base::kBlock, block.size());
     std::memset(block.data(), 0xFF, block.size());
-    store_le32(block.data() + 8, kReceiptMagic);
+    store_le32(block.data() + 8, kSyncMarkMagic);
     store_le64(block.data() + 16, number);
-    const base::Bytes covered = block.first(kReceiptBytes).subspan(kChecksumBytes);
+    const base::Bytes covered = block.first(kSyncMarkBytes).subspan(kChecksumBytes);
     store_le64(block.data(), checksum_at(covered, seed, offset));
 }
 
-std::uint64_t parse_receipt(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset) {
-    if (bytes.size() < kReceiptBytes || load_le32(bytes.data() + 8) != kReceiptMagic) return 0;
-    const base::Bytes covered = bytes.first(kReceiptBytes).subspan(kChecksumBytes);
+std::uint64_t parse_sync_mark(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset) {
+    if (bytes.size() < kSyncMarkBytes || load_le32(bytes.data() + 8) != kSyncMarkMagic) return 0;
+    const base::Bytes covered = bytes.first(kSyncMarkBytes).subspan(kChecksumBytes);
     if (load_le64(bytes.data()) != checksum_at(covered, seed, offset)) return 0;
     return load_le64(bytes.data() + 16);
 }

@@ -23,9 +23,9 @@ inline constexpr std::size_t kRecordHeaderBytes = 24;
 inline constexpr std::size_t kRecordAlign = 8;
 
 struct FileHeader {
-    std::uint64_t epoch = 0;  // the file's number in the log; the first is 1, never reused
-    std::uint64_t salt = 0;   // random; new each time that the file is reused
-    std::uint64_t bytes = 0;  // of the file; 0: an earlier release made it
+    std::uint64_t file_number = 0;  // the file's number in the log; the first is 1, never reused
+    std::uint64_t salt = 0;         // random; new each time that the file is reused
+    std::uint64_t bytes = 0;        // of the file; 0: an earlier release made it
 
     bool operator==(const FileHeader&) const = default;
     [[nodiscard]] std::uint64_t seed() const;  // of every checksum in the file
@@ -43,10 +43,10 @@ bool is_trailer(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
 // The sync mark is in the last block of the current file. It says that the groups up to `number`
 // were complete and durable, so damage to them is not a torn write.
-void encode_receipt(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
-                    base::MutableBytes block);
+void encode_sync_mark(std::uint64_t seed, std::uint64_t offset, std::uint64_t number,
+                      base::MutableBytes block);
 // Returns the group number, or 0 if there is no sync mark.
-std::uint64_t parse_receipt(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
+std::uint64_t parse_sync_mark(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
 enum class RecordKind : std::uint32_t {
     kData = 1,

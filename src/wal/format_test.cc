@@ -13,7 +13,7 @@
 namespace hamster::wal {
 namespace {
 
-constexpr FileHeader kHeader{.epoch = 3, .salt = 0x1122334455667788};
+constexpr FileHeader kHeader{.file_number = 3, .salt = 0x1122334455667788};
 
 base::Buffer header_block(const FileHeader& header) {
     base::Buffer block(base::kBlock);
@@ -59,7 +59,7 @@ TEST(WalFormat, GoldenFileHeader) {
 }
 
 TEST(WalFormat, GoldenSizeAndTrailer) {
-    base::Buffer block = header_block({.epoch = 3, .salt = 1, .bytes = 64U << 20U});
+    base::Buffer block = header_block({.file_number = 3, .salt = 1, .bytes = 64U << 20U});
     EXPECT_EQ(base::hex_encode(block.bytes().subspan(40, 8)), "0000000400000000");
     encode_trailer(kHeader.seed(), 8192, block.writable());
     EXPECT_EQ(base::hex_encode(block.bytes().first(16)), "649e57c6657d91354841575400000000");
@@ -68,13 +68,13 @@ TEST(WalFormat, GoldenSizeAndTrailer) {
     EXPECT_FALSE(parse_group_header(block.bytes(), kHeader.seed(), 8192));
 }
 
-TEST(WalFormat, GoldenReceipt) {
+TEST(WalFormat, GoldenSyncMark) {
     base::Buffer block = header_block(kHeader);
-    encode_receipt(kHeader.seed(), 8192, 7, block.writable());
+    encode_sync_mark(kHeader.seed(), 8192, 7, block.writable());
     EXPECT_EQ(base::hex_encode(block.bytes().first(25)),
               "ad59c5aa8044ee2b48415752ffffffff0700000000000000ff");
-    EXPECT_EQ(parse_receipt(block.bytes(), kHeader.seed(), 8192), 7U);
-    EXPECT_EQ(parse_receipt(block.bytes(), kHeader.seed(), 4096), 0U);
+    EXPECT_EQ(parse_sync_mark(block.bytes(), kHeader.seed(), 8192), 7U);
+    EXPECT_EQ(parse_sync_mark(block.bytes(), kHeader.seed(), 4096), 0U);
     EXPECT_FALSE(is_trailer(block.bytes(), kHeader.seed(), 8192));
     EXPECT_FALSE(parse_group_header(block.bytes(), kHeader.seed(), 8192));
 }

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 #include "wal/writer.h"
 
 namespace hamster::wal {
@@ -18,14 +18,14 @@ Writer::Run Writer::next_run(std::uint64_t from) const {
     HAMSTER_ASSERT(it != groups.begin(), from);
     --it;
     Run run;
-    const auto file = std::ranges::find(log_, it->epoch, &LogFile::epoch);
-    HAMSTER_ASSERT(file != log_.end(), it->epoch);
+    const auto file = std::ranges::find(log_, it->file_number, &LogFile::file_number);
+    HAMSTER_ASSERT(file != log_.end(), it->file_number);
     run.file = *file;
     do {
         run.groups.push_back(*it);
         ++it;
         run.ends.push_back(it == groups.end() ? index_.next() : it->first_seq);
-    } while (it != groups.end() && it->epoch == run.file->epoch &&
+    } while (it != groups.end() && it->file_number == run.file->file_number &&
              it->offset == run.groups.back().offset + run.groups.back().length &&
              run.bytes() + it->length <= FileScan::kWindow);
     return run;
@@ -73,7 +73,7 @@ runtime::Task<Result<void>> Writer::read(
         }
         buffer.resize(run.bytes());
         const std::uint64_t start = run.groups.front().offset;
-        auto read = co_await read_patiently(run.file->file.get(), start, buffer.writable());
+        auto read = co_await read_with_retries(run.file->file.get(), start, buffer.writable());
         if (read && *read < run.bytes()) {
             read = fail(Code::kCorrupt, fmt::format("ends at offset {}", start + *read));
         }
@@ -84,7 +84,7 @@ runtime::Task<Result<void>> Writer::read(
                 continue;  // its file was recycled meanwhile
             }
             co_return fail(std::move(after).error(),
-                           fmt::format("{}/{}", dir_, file_name(run.file->epoch)));
+                           fmt::format("{}/{}", dir_, file_name(run.file->file_number)));
         }
         CO_TRY_ASSIGN(from, after);
     }

@@ -10,7 +10,7 @@ namespace hamster::wal {
 
 void Index::add(const GroupRef& group, std::uint32_t records) {
     HAMSTER_ASSERT(group.first_seq == next_, group.first_seq, next_);
-    HAMSTER_ASSERT(groups_.empty() || groups_.back().epoch <= group.epoch);
+    HAMSTER_ASSERT(groups_.empty() || groups_.back().file_number <= group.file_number);
     groups_.push_back(group);
     next_ += records;
 }
@@ -28,16 +28,16 @@ void Index::reset(std::uint64_t seq) {
     first_ = next_ = seq;
 }
 
-bool Index::all_below(std::uint64_t epoch, std::uint64_t seq) const {
-    const auto after = std::ranges::upper_bound(groups_, epoch, {}, &GroupRef::epoch);
+bool Index::all_below(std::uint64_t file_number, std::uint64_t seq) const {
+    const auto after = std::ranges::upper_bound(groups_, file_number, {}, &GroupRef::file_number);
     if (after == groups_.begin()) {
         return true;  // nothing there is alive
     }
     return (after == groups_.end() ? next_ : after->first_seq) <= seq;
 }
 
-void Index::forget_file(std::uint64_t epoch) {
-    while (!groups_.empty() && groups_.front().epoch <= epoch) {
+void Index::forget_file(std::uint64_t file_number) {
+    while (!groups_.empty() && groups_.front().file_number <= file_number) {
         groups_.pop_front();
     }
     first_ = groups_.empty() ? next_ : groups_.front().first_seq;
@@ -59,7 +59,7 @@ Result<void> Replay::check_end() const {
 
 Result<void> Replay::take(const GroupHeader& group, const Record& first, const GroupRef& where) {
     // The log's own first group is number 1 in file 1; a later file may be the oldest one left.
-    const bool oldest = last_number_ == 0 && where.epoch > 1 && doubt_.empty();
+    const bool oldest = last_number_ == 0 && where.file_number > 1 && doubt_.empty();
     const bool has_gap = group.number == 0 || (!oldest && group.number != last_number_ + 1);
     if (has_gap && stretches_ == nullptr) {
         return fail(Code::kCorrupt, fmt::format("group {} is found where {} should be",
@@ -95,7 +95,7 @@ Result<void> Replay::take(const GroupHeader& group, const Record& first, const G
 
 FileScan::FileScan(std::string name, FileHeader header, std::uint64_t size, Replay* replay)
     : name_(std::move(name)),
-      epoch_(header.epoch),
+      file_number_(header.file_number),
       seed_(header.seed()),
       size_(size / base::kBlock * base::kBlock),
       replay_(replay) {}
@@ -123,7 +123,7 @@ Result<void> FileScan::feed(base::Bytes bytes) {
                     replay_->note_torn(fmt::format("{} at offset {}", name_, offset_));
                 }
             }
-            replay_->note_receipt(parse_receipt(here, seed_, offset_));
+            replay_->note_sync_mark(parse_sync_mark(here, seed_, offset_));
             offset_ += base::kBlock;
         }
     }
@@ -138,7 +138,7 @@ void FileScan::judge_end(std::uint64_t whole_bytes) {
         replay_->note_doubt(fmt::format("{}: cannot be read at offset {}", name_, *unread));
     } else if (last_header_ends_ > size_ || (needed > size_ && size_ < whole_bytes)) {
         replay_->note_doubt(fmt::format("{}: cut short at offset {}", name_, size_));
-    } else if (replay_->receipt() >= replay_->next_number() &&
+    } else if (replay_->sync_mark() >= replay_->next_number() &&
                !base::planted(base::Bug::kWalTruncateOnDamage)) {
         replay_->note_doubt(fmt::format("{}: damaged at offset {}: group {} was written whole",
                                         name_, end(), replay_->next_number()));
@@ -183,7 +183,7 @@ Result<FileScan::Step> FileScan::step(base::Bytes bytes) {
     if (!valid || !first) {
         return Step::kNothing;  // torn, unless a later group turns up
     }
-    const GroupRef where{first->seq, epoch_, offset_, header->padded()};
+    const GroupRef where{first->seq, file_number_, offset_, header->padded()};
     auto taken = replay_->take(*header, *first, where);
     if (!taken) {
         TRY(replay_->check_end());  // which knows the cause

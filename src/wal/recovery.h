@@ -28,7 +28,7 @@ namespace hamster::wal {
 // Where a run of contiguous records stands. `length` is in whole blocks.
 struct GroupRef {
     std::uint64_t first_seq = 0;
-    std::uint64_t epoch = 0;
+    std::uint64_t file_number = 0;
     std::uint64_t offset = 0;
     std::uint64_t length = 0;
 };
@@ -45,8 +45,8 @@ class Index {
     void drop_from(std::uint64_t seq);
     void reset(std::uint64_t seq);
     // True when no record >= seq lives in the file with this number or an earlier one.
-    [[nodiscard]] bool all_below(std::uint64_t epoch, std::uint64_t seq) const;
-    void forget_file(std::uint64_t epoch);  // the oldest one
+    [[nodiscard]] bool all_below(std::uint64_t file_number, std::uint64_t seq) const;
+    void forget_file(std::uint64_t file_number);  // the oldest one
 
   private:
     std::uint64_t first_ = 1;
@@ -69,8 +69,8 @@ class Replay {
     // A part of the next group stands here.
     void note_torn(std::string where) { torn_ = std::move(where); }
     [[nodiscard]] const std::string& torn() const { return torn_; }
-    void note_receipt(std::uint64_t number) { receipt_ = std::max(receipt_, number); }
-    [[nodiscard]] std::uint64_t receipt() const { return receipt_; }
+    void note_sync_mark(std::uint64_t number) { sync_mark_ = std::max(sync_mark_, number); }
+    [[nodiscard]] std::uint64_t sync_mark() const { return sync_mark_; }
     // After the last file. kCorrupt: acknowledged groups may be missing at the end.
     [[nodiscard]] Result<void> check_end() const;
 
@@ -84,7 +84,7 @@ class Replay {
     std::vector<Index>* stretches_ = nullptr;
     std::string doubt_;  // the first one since the last group
     std::string torn_;   // since the last group
-    std::uint64_t receipt_ = 0;
+    std::uint64_t sync_mark_ = 0;
     std::uint64_t last_number_ = 0;
     Index index_;
 };
@@ -121,7 +121,7 @@ class FileScan {
     Result<Step> step(base::Bytes bytes);
 
     std::string name_;
-    std::uint64_t epoch_;
+    std::uint64_t file_number_;
     std::uint64_t seed_;
     std::uint64_t size_;  // in whole blocks
     Replay* replay_;

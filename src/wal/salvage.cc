@@ -6,7 +6,7 @@
 
 #include "base/assert.h"
 #include "wal/file_walk.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::wal {
 namespace {
@@ -16,7 +16,7 @@ runtime::Task<Result<bool>> visit_group(const LogFile* file, GroupRef group, std
                                         std::uint64_t to, const VisitRecord* visit) {
     base::Buffer buffer(group.length);
     buffer.resize(group.length);
-    auto read = co_await read_patiently(file->file.get(), group.offset, buffer.writable());
+    auto read = co_await read_with_retries(file->file.get(), group.offset, buffer.writable());
     if (!read && read.error().code == Code::kCorrupt) co_return false;
     CO_TRY(read);
     const base::Bytes bytes = buffer.bytes().first(*read);
@@ -39,14 +39,14 @@ runtime::Task<Result<bool>> salvage(runtime::Disk* disk, std::string dir, std::u
     auto names = co_await disk->list(dir);
     if (!names && names.error().code == Code::kNotFound) co_return false;
     CO_TRY(names);
-    std::vector<std::uint64_t> epochs;
+    std::vector<std::uint64_t> file_numbers;
     for (const std::string& name : *names) {
-        if (const auto epoch = epoch_of(name)) epochs.push_back(*epoch);
+        if (const auto file_number = file_number_of(name)) file_numbers.push_back(*file_number);
     }
     std::vector<Index> stretches;
     Replay replay(&stretches);
     CO_TRY_ASSIGN(auto files,
-                  co_await walk_files(disk, dir, std::move(epochs), file_bytes, &replay));
+                  co_await walk_files(disk, dir, std::move(file_numbers), file_bytes, &replay));
     if (replay.empty()) co_return false;
     stretches.push_back(std::move(replay.index()));
     const auto stretch = std::find_if(stretches.rbegin(), stretches.rend(),
@@ -56,9 +56,10 @@ runtime::Task<Result<bool>> salvage(runtime::Disk* disk, std::string dir, std::u
     for (std::size_t i = 0; i < groups.size(); ++i) {
         const std::uint64_t to = i + 1 < groups.size() ? groups[i + 1].first_seq : stretch->next();
         if (to <= after) continue;
-        const auto in = std::ranges::find(files, groups[i].epoch,
-                                          [](const WalkedFile& one) { return one.file->epoch; });
-        HAMSTER_ASSERT(in != files.end(), groups[i].epoch);
+        const auto in = std::ranges::find(files, groups[i].file_number, [](const WalkedFile& one) {
+            return one.file->file_number;
+        });
+        HAMSTER_ASSERT(in != files.end(), groups[i].file_number);
         auto visited = co_await visit_group(in->file.get(), groups[i], after, to, &visit);
         if (!visited || !*visited) co_return visited;
     }

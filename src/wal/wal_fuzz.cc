@@ -42,7 +42,7 @@ void recover(base::Bytes input) {
     std::vector<std::byte> file(base::round_up(input.size(), base::kBlock));
     std::memcpy(file.data(), input.data(), input.size());
     (void)decode_file_header(file);
-    const FileHeader header{.epoch = 1 + (file.size() / base::kBlock) % 2, .salt = 7};
+    const FileHeader header{.file_number = 1 + (file.size() / base::kBlock) % 2, .salt = 7};
     mend(file, header.seed());
     const base::Bytes bytes(file);
     Replay replay;

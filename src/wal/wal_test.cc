@@ -281,7 +281,7 @@ TEST_F(WalTest, DamageInTheLastGroupIsNoTornWrite) {
     }
 }
 
-TEST_F(WalTest, ABusyLogWritesNoReceiptAndAnIdleOneOnlyOne) {
+TEST_F(WalTest, ABusyLogWritesNoSyncMarkAndAnIdleOneOnlyOne) {
     options_.file_bytes = 64 * base::kBlock;
     const auto writes = [this] { return machine_.world().disk.durable_writes(); };
     expect_ok(open());
@@ -298,7 +298,7 @@ TEST_F(WalTest, ABusyLogWritesNoReceiptAndAnIdleOneOnlyOne) {
     EXPECT_EQ(writes(), before + 11);
 }
 
-TEST_F(WalTest, ADamagedReceiptCostsNothing) {
+TEST_F(WalTest, ADamagedSyncMarkCostsNothing) {
     expect_ok(open());
     expect_ok(append("a"));
     close();
@@ -359,8 +359,8 @@ class HurtWalTest : public WalTest {
 
 TEST_F(HurtWalTest, OnlyWhatMayHaveHeldARecordIsDamage) {
     const std::map<std::uint64_t, std::uint64_t> first_spare_block{{1, 7}, {2, 6}, {3, 2}};
-    for (const auto& [epoch, spare] : first_spare_block) {
-        const std::string path = fmt::format("a/log/{:016x}.wal", epoch);
+    for (const auto& [file_number, spare] : first_spare_block) {
+        const std::string path = fmt::format("a/log/{:016x}.wal", file_number);
         for (std::uint64_t at = 0; at < options_.file_bytes; at += base::kBlock / 2) {
             for (const bool is_cut : {false, true}) {
                 SCOPED_TRACE(fmt::format("{} at {}, cut: {}", path, at, is_cut));

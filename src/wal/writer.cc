@@ -12,8 +12,8 @@ namespace hamster::wal {
 namespace {
 
 // Long compared with one durable write, so that few appends have to wait for a sync mark.
-constexpr runtime::Micros kReceiptAfter = std::chrono::milliseconds(250);
-constexpr runtime::Micros kReceiptAgain = std::chrono::seconds(10);  // on a full disk
+constexpr runtime::Micros kSyncMarkAfter = std::chrono::milliseconds(250);
+constexpr runtime::Micros kSyncMarkAgain = std::chrono::seconds(10);  // on a full disk
 
 Error closed() { return Error{Code::kClosed, "the log is closed"}; }
 
@@ -40,11 +40,11 @@ runtime::Task<Result<void>> Writer::start() {
     }
     offset_ = found.offset;
     next_number_ = found.replay.next_number();
-    receipt_ = found.replay.receipt();
-    receipt_at_ = world_->clock.now() + kReceiptAfter;
+    sync_mark_ = found.replay.sync_mark();
+    sync_mark_at_ = world_->clock.now() + kSyncMarkAfter;
     index_ = std::move(found.replay.index());
     runtime::spawn(world_->executor, gate_, "wal.writer", run());
-    runtime::spawn(world_->executor, gate_, "wal.quiet", watch_for_quiet());
+    runtime::spawn(world_->executor, gate_, "wal.quiet", watch_for_idle());
     co_return Result<void>{};
 }
 
@@ -52,11 +52,11 @@ runtime::Task<Result<void>> Writer::start() {
 std::uint64_t Writer::place_of(std::uint64_t seq) const {
     const auto& groups = index_.groups();
     if (seq >= index_.next() || groups.empty()) {
-        return log_.back()->epoch * options_.file_bytes + offset_;
+        return log_.back()->file_number * options_.file_bytes + offset_;
     }
     auto group = std::ranges::upper_bound(groups, seq, {}, &GroupRef::first_seq);
     if (group != groups.begin()) --group;
-    return group->epoch * options_.file_bytes + group->offset;
+    return group->file_number * options_.file_bytes + group->offset;
 }
 
 runtime::Task<Result<std::uint64_t>> Writer::append(std::string record) {
@@ -149,10 +149,10 @@ runtime::Task<void> Writer::run() {
             co_await write_group();
         } else if (stop_.is_requested()) {
             // A log that was only read is left unchanged.
-            if (has_written_ && owes_receipt()) co_await write_receipt();
+            if (has_written_ && owes_sync_mark()) co_await write_sync_mark();
             co_return;
-        } else if (owes_receipt() && world_->clock.now() >= receipt_at_) {
-            co_await write_receipt();
+        } else if (owes_sync_mark() && world_->clock.now() >= sync_mark_at_) {
+            co_await write_sync_mark();
         } else {
             co_await wake_.wait();
         }
@@ -160,26 +160,26 @@ runtime::Task<void> Writer::run() {
 }
 
 // A task of its own, so that an append sets no timer.
-runtime::Task<void> Writer::watch_for_quiet() {
+runtime::Task<void> Writer::watch_for_idle() {
     while (!stop_.is_requested()) {
-        if (!owes_receipt()) {
+        if (!owes_sync_mark()) {
             co_await written_.wait();
             continue;
         }
-        const runtime::Micros left = receipt_at_ - world_->clock.now();
+        const runtime::Micros left = sync_mark_at_ - world_->clock.now();
         const bool is_due = left <= runtime::Micros(0);
         if (is_due) wake_.notify_all();
         co_await stop_.sleep(&world_->clock,
-                             is_due ? kReceiptAfter : std::min(left, kReceiptAfter));
+                             is_due ? kSyncMarkAfter : std::min(left, kSyncMarkAfter));
     }
 }
 
-runtime::Task<void> Writer::write_receipt() {
-    const auto written = co_await set_receipt(log_.back().get(), offset_, next_number_ - 1);
+runtime::Task<void> Writer::write_sync_mark() {
+    const auto written = co_await set_sync_mark(log_.back().get(), offset_, next_number_ - 1);
     if (written) {
-        receipt_ = next_number_ - 1;
+        sync_mark_ = next_number_ - 1;
     } else if (written.error().code == Code::kNoSpace) {
-        receipt_at_ = world_->clock.now() + kReceiptAgain;
+        sync_mark_at_ = world_->clock.now() + kSyncMarkAgain;
     } else {
         poison(written.error());
     }
@@ -238,10 +238,10 @@ runtime::Task<void> Writer::write_group() {
     if (group_.empty()) {
         co_return;
     }
-    if (log_.back()->epoch <= abandoned_epoch_ && log_.back()->has_groups) {
+    if (log_.back()->file_number <= abandoned_file_ && log_.back()->has_groups) {
         const auto left = co_await advance();
         // A full disk must still take deletes, so the log then stays in this file.
-        if (!left) abandoned_epoch_ = 0;
+        if (!left) abandoned_file_ = 0;
         if (!left && left.error().code != Code::kNoSpace) {
             poison(left.error());
             answer_group(left);
@@ -303,7 +303,7 @@ void Writer::apply_group(std::uint64_t bytes) {
     const auto records = static_cast<std::uint32_t>(group_.size());
     switch (group_.front()->kind) {
         case RecordKind::kData:
-            index_.add(GroupRef{group_seq_, file.epoch, offset_, bytes}, records);
+            index_.add(GroupRef{group_seq_, file.file_number, offset_, bytes}, records);
             break;
         case RecordKind::kDropFrom:
             index_.drop_from(group_.front()->wanted_seq);
@@ -316,16 +316,16 @@ void Writer::apply_group(std::uint64_t bytes) {
     offset_ += bytes;
     ++next_number_;
     has_written_ = true;
-    receipt_at_ = world_->clock.now() + kReceiptAfter;
+    sync_mark_at_ = world_->clock.now() + kSyncMarkAfter;
     written_.notify_all();
     bytes_total_.add(bytes);
     groups_total_.add();
     records_total_.add(records);
     // The next file is made while this one still has room for a while.
     if (offset_ > file.size / 2 && ready_.empty() && !preparing_ && gate_.is_open() &&
-        refused_epoch_ != file.epoch + 1) {
+        refused_file_ != file.file_number + 1) {
         preparing_ = true;
-        runtime::spawn(world_->executor, gate_, "wal.prepare", prepare(file.epoch + 1));
+        runtime::spawn(world_->executor, gate_, "wal.prepare", prepare(file.file_number + 1));
     }
 }
 
@@ -359,13 +359,13 @@ void Writer::poison(const Error& error) {
     }
 }
 
-runtime::Task<void> Writer::prepare(std::uint64_t epoch) {
-    auto made = co_await files_.make(epoch);
+runtime::Task<void> Writer::prepare(std::uint64_t file_number) {
+    auto made = co_await files_.make(file_number);
     preparing_ = false;
     if (made) {
         ready_.push_back(std::move(*made));
     } else if (made.error().code == Code::kNoSpace) {
-        refused_epoch_ = epoch;
+        refused_file_ = file_number;
         LOG_WARN("wal", "{}: no space for the next file", dir_);  // tried again when it is needed
     } else {
         poison(made.error());
@@ -381,10 +381,10 @@ runtime::Task<Result<void>> Writer::advance() {
         co_return std::unexpected(*poisoned_);
     }
     if (ready_.empty()) {
-        CO_TRY_ASSIGN(auto file, co_await files_.make(log_.back()->epoch + 1));
+        CO_TRY_ASSIGN(auto file, co_await files_.make(log_.back()->file_number + 1));
         ready_.push_back(std::move(file));
     }
-    HAMSTER_ASSERT(ready_.front()->epoch == log_.back()->epoch + 1);
+    HAMSTER_ASSERT(ready_.front()->file_number == log_.back()->file_number + 1);
     CO_TRY(co_await set_trailer(log_.back().get(), offset_, true));
     log_.push_back(std::move(ready_.front()));
     ready_.pop_front();
@@ -398,11 +398,12 @@ runtime::Task<Result<void>> Writer::drop_before(std::uint64_t seq) {
     // The file written to stays, and a file goes only when a later one holds a group: the numbers
     // of records and groups are always found again.
     while (!poisoned_ && !stop_.is_requested() && log_.size() > 1 && log_[1]->has_groups &&
-           index_.all_below(log_.front()->epoch, seq)) {
-        const std::uint64_t epoch = log_.front()->epoch;
-        auto leaving = log_.front()->flaw.empty() ? files_.recycle(epoch) : files_.retire(epoch);
+           index_.all_below(log_.front()->file_number, seq)) {
+        const std::uint64_t file_number = log_.front()->file_number;
+        auto leaving =
+            log_.front()->flaw.empty() ? files_.recycle(file_number) : files_.retire(file_number);
         log_.pop_front();
-        index_.forget_file(epoch);
+        index_.forget_file(file_number);
         outcome = co_await std::move(leaving);
         if (!outcome) {
             poison(outcome.error());
@@ -413,10 +414,10 @@ runtime::Task<Result<void>> Writer::drop_before(std::uint64_t seq) {
 }
 
 void Writer::abandon_file(std::string_view name) {
-    const std::uint64_t epoch = epoch_of(name).value_or(0);
-    abandoned_epoch_ = std::max(abandoned_epoch_, epoch);
+    const std::uint64_t file_number = file_number_of(name).value_or(0);
+    abandoned_file_ = std::max(abandoned_file_, file_number);
     for (const std::shared_ptr<LogFile>& file : log_) {
-        if (file->epoch == epoch) file->flaw = "it is damaged";
+        if (file->file_number == file_number) file->flaw = "it is damaged";
     }
 }
 

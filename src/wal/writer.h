@@ -65,13 +65,15 @@ class Writer final : public Wal {
 
     runtime::Task<Result<std::uint64_t>> submit(Pending* item);
     runtime::Task<void> run();
-    [[nodiscard]] bool owes_receipt() const { return !poisoned_ && receipt_ + 1 < next_number_; }
-    runtime::Task<void> watch_for_quiet();
-    runtime::Task<void> write_receipt();
+    [[nodiscard]] bool owes_sync_mark() const {
+        return !poisoned_ && sync_mark_ + 1 < next_number_;
+    }
+    runtime::Task<void> watch_for_idle();
+    runtime::Task<void> write_sync_mark();
     // Writes what fits into one group, and completes its appends.
     runtime::Task<void> write_group();
     runtime::Task<Result<void>> advance();  // to the next file
-    runtime::Task<void> prepare(std::uint64_t epoch);
+    runtime::Task<void> prepare(std::uint64_t file_number);
     // Moves the next group's records from queue_ to group_, and completes those that cannot be
     // written.
     std::uint64_t take_group();
@@ -101,9 +103,9 @@ class Writer final : public Wal {
     std::deque<std::shared_ptr<LogFile>> ready_;  // prepared for later
     std::uint64_t offset_ = 0;                    // in log_.back(): of the next group
     std::uint64_t next_number_ = 1;
-    std::uint64_t receipt_ = 0;   // the last group that a sync mark covers
-    runtime::Time receipt_at_{};  // the earliest time for the next sync mark
-    bool has_written_ = false;    // a group, since the start
+    std::uint64_t sync_mark_ = 0;   // the last group that a sync mark covers
+    runtime::Time sync_mark_at_{};  // the earliest time for the next sync mark
+    bool has_written_ = false;      // a group, since the start
     std::deque<Pending*> queue_;
     std::uint64_t queued_bytes_ = 0;
     std::vector<Pending*> group_;
@@ -111,8 +113,8 @@ class Writer final : public Wal {
     base::Buffer buffer_;
     std::optional<Error> poisoned_;
     bool preparing_ = false;
-    std::uint64_t refused_epoch_ = 0;    // a file that found no space when it was made ahead
-    std::uint64_t abandoned_epoch_ = 0;  // the newest file that is known to be damaged
+    std::uint64_t refused_file_ = 0;    // a file that found no space when it was made ahead
+    std::uint64_t abandoned_file_ = 0;  // the newest file that is known to be damaged
     runtime::Stop stop_;
     runtime::Signal written_;
     runtime::Signal wake_;

@@ -13,7 +13,7 @@ namespace {
 constexpr int kPolicies = 10;
 constexpr int kStatements = 20;  // of each policy
 
-class NoFacts final : public access::Facts {
+class EmptyRequestContext final : public access::RequestContext {
   public:
     [[nodiscard]] std::span<const std::string_view> find(std::string_view /*key*/) const override {
         return {};
@@ -37,13 +37,13 @@ std::vector<access::Policy> policies_with(std::string_view action) {
     return policies;
 }
 
-void judge(benchmark::State& state, std::string_view action_of_policies) {
+void evaluate(benchmark::State& state, std::string_view action_of_policies) {
     const std::vector<access::Policy> policies = policies_with(action_of_policies);
-    std::vector<access::Attached> attached;
+    std::vector<access::AttachedPolicy> attached;
     attached.reserve(policies.size());
     for (const access::Policy& policy : policies) attached.push_back({&policy, ""});
-    const NoFacts facts;
-    const access::Question question{
+    const EmptyRequestContext facts;
+    const access::EvaluationRequest question{
         .who = {.kind = access::Caller::Kind::kUser,
                 .account = "111122223333",
                 .arn = "arn:aws:iam::111122223333:user/alice",
@@ -55,11 +55,11 @@ void judge(benchmark::State& state, std::string_view action_of_policies) {
         .session_policies = {},
         .key_policies = {},
     };
-    for (auto _ : state) benchmark::DoNotOptimize(access::judge(question));
+    for (auto _ : state) benchmark::DoNotOptimize(access::evaluate(question));
 }
 
-void judge_200_statements_same_action(benchmark::State& state) { judge(state, "s3:Get*"); }
-void judge_200_statements_other_action(benchmark::State& state) { judge(state, "s3:Put*"); }
+void judge_200_statements_same_action(benchmark::State& state) { evaluate(state, "s3:Get*"); }
+void judge_200_statements_other_action(benchmark::State& state) { evaluate(state, "s3:Put*"); }
 BENCHMARK(judge_200_statements_same_action);
 BENCHMARK(judge_200_statements_other_action);
 

@@ -1,4 +1,4 @@
-// A reference implementation of policy evaluation, with which tests compare judge(). It is slow,
+// A reference implementation of policy evaluation, with which tests compare evaluate(). It is slow,
 // and follows AWS's documentation word for word. It works on the JSON itself, and shares nothing
 // with the access module but the types that describe the caller.
 // "..." quotes https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies*.html
@@ -363,7 +363,7 @@ inline Opinion opinion_of(const std::vector<json::value>& policies, const Case& 
 }
 
 // "Determining whether a request is allowed or denied within an account".
-inline Answer judge(const Case& asked) {
+inline Answer evaluate(const Case& asked) {
     const Opinion identity = opinion_of(asked.identity, asked);
     const Opinion session = opinion_of(asked.session, asked);
     const Opinion key = opinion_of(asked.key, asked);

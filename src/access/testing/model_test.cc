@@ -1,4 +1,4 @@
-// judge() against a slow judge that follows the documentation (model.h), on random policies and
+// evaluate() against a slow judge that follows the documentation (model.h), on random policies and
 // questions that nearly match.
 #include "access/testing/model.h"
 
@@ -195,7 +195,7 @@ std::string document(PolicyKind kind, Dice& dice) {
 // Policies that questions are asked about, for both judges.
 struct World {
     std::vector<std::unique_ptr<Policy>> policies;
-    std::array<std::vector<Attached>, 3> attached;
+    std::array<std::vector<AttachedPolicy>, 3> attached;
     const Policy* resource_policy = nullptr;
     model::Case asked;
     std::string text;
@@ -273,16 +273,16 @@ void run(std::uint64_t seed, Seen& seen) {
             asked.resource = asked.is_trust ? std::string(kReader.parent_arn) : dice.of(kResources);
             asked.context = facts.all();
             add_principal_keys(asked.who, asked.context);
-            const Question question{.who = asked.who,
-                                    .action = asked.action,
-                                    .resource = asked.resource,
-                                    .facts = &facts,
-                                    .identity_policies = world.attached[0],
-                                    .session_policies = world.attached[1],
-                                    .key_policies = world.attached[2],
-                                    .resource_policy = world.resource_policy};
-            const Decision decision = judge(question);
-            const model::Answer answer = model::judge(asked);
+            const EvaluationRequest question{.who = asked.who,
+                                             .action = asked.action,
+                                             .resource = asked.resource,
+                                             .facts = &facts,
+                                             .identity_policies = world.attached[0],
+                                             .session_policies = world.attached[1],
+                                             .key_policies = world.attached[2],
+                                             .resource_policy = world.resource_policy};
+            const Decision decision = evaluate(question);
+            const model::Answer answer = model::evaluate(asked);
             ++(answer == model::Answer::kAllow          ? seen.allowed
                : answer == model::Answer::kExplicitDeny ? seen.denied
                                                         : seen.not_allowed);

@@ -13,7 +13,7 @@
 
 namespace hamster::access::testing {
 
-class KnownFacts final : public Facts {
+class KnownFacts final : public RequestContext {
   public:
     // `key` in lower case.
     KnownFacts& set(const std::string& key, std::vector<std::string> values) {

@@ -171,7 +171,7 @@ constexpr AlarmKind kAlarmKinds[] = {
       "If it has no errors, remount it for writing.",
       {When::kDiskBroken, Remedy::kReplaceDisk}},
      "docs/reference/alarms.md#disk_read_only"},
-    {AlarmId::kNodeSetBack,
+    {AlarmId::kNodeRolledBack,
      "node_set_back",
      kWarning,
      "It has forgotten what it had confirmed, as after a snapshot, and does not count until it has "
@@ -427,7 +427,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "For development and tests, do nothing. For data that matters, use the regular image, or "
      "start without -development.",
      "docs/reference/alarms.md#development"},
-    {AlarmId::kNodeWasSetBack, "node_was_set_back", kInfo,
+    {AlarmId::kNodeWasRolledBack, "node_was_set_back", kInfo,
      "It counts again. If several nodes were set back, what only they had is lost.",
      "If there were several, run `hamster objects -lost`. If nobody restored a snapshot, check the "
      "disk: it has lost writes.",

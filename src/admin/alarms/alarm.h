@@ -47,7 +47,7 @@ enum class AlarmId : std::uint8_t {
     kNodeDown,
     kDiskDown,
     kDiskReadOnly,
-    kNodeSetBack,
+    kNodeRolledBack,
     kObjectsAtRisk,
     kMirrorsLacking,
     kDiskDying,
@@ -97,7 +97,7 @@ enum class AlarmId : std::uint8_t {
     kRecoveryUnfinished,
     kBackupOutdated,
     kDevelopment,
-    kNodeWasSetBack,
+    kNodeWasRolledBack,
     kObjectsWithoutRedundancy,
 };
 

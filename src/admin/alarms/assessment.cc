@@ -10,7 +10,7 @@
 #include "admin/alarms/cluster_alarms.h"
 #include "admin/alarms/health_checks.h"
 #include "admin/alarms/node_alarms.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/units.h"
 
 namespace hamster::admin {
@@ -68,7 +68,7 @@ std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
     if (cluster.view) {
         for (const MemberStatus& member : cluster.view->members) {
             if (is_node_of(member, here))
-                self.disks = with_places(std::move(self.disks), member.disks);
+                self.disks = with_layout_state(std::move(self.disks), member.disks);
         }
     }
     Alarms alarms;
@@ -106,7 +106,7 @@ std::string what_is_not_known(const NodeStatus& here, const ClusterStatus& clust
     if (cluster.error && is_untold(*cluster.error)) reasons.push_back(*cluster.error);
     if (cluster.view) {
         std::string why = why_risk_is_unknown(*cluster.view);
-        if (why.empty()) why = what_is_unsettled(*cluster.view, here.node);
+        if (why.empty()) why = first_unhealthy_text(*cluster.view, here.node);
         if (!why.empty()) reasons.push_back(std::move(why));
     }
     return fmt::format("{}", fmt::join(reasons, "; "));

@@ -56,7 +56,7 @@ constexpr NoteOfMistake kNotesOfMistakes[] = {
     {AlarmId::kNodeRunsTwice, kRunsTwiceWords, ": one of the processes"},
     {AlarmId::kRootKeyDiffers, " another key pair of root ", ": give all nodes"},
     {AlarmId::kMetadataDiffers, " differs, and there is no majority", ": please report"},
-    {AlarmId::kNodeSetBack, " was set back in time", ". "},
+    {AlarmId::kNodeRolledBack, " was set back in time", ". "},
 };
 
 const NoteOfMistake* mistake_in(std::string_view note) {
@@ -363,7 +363,7 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
     raise_for_notes(cluster.notes, alarms);
 }
 
-std::string what_is_unsettled(const LeaderView& cluster, const std::string& self) {
+std::string first_unhealthy_text(const LeaderView& cluster, const std::string& self) {
     for (const MemberStatus& member : cluster.members) {
         if (is_missed(member)) continue;
         // The answers of releases that do not count have no uptimes either.

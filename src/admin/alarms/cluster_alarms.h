@@ -1,7 +1,7 @@
 // The rules for alarms about the cluster as a whole, which no node can derive from its own state:
 // which members are down or lag behind, how many failures the objects still survive, and problems
 // that are recorded in the metadata. The input is the status as the Raft leader sees it
-// (ops/cluster_status.h). Used by admin/alarms/alarm_watch.h and assessment.h. No I/O.
+// (ops/cluster_status.h). Used by admin/alarms/alarm_monitor.h and assessment.h. No I/O.
 #pragma once
 
 #include <string>
@@ -23,7 +23,7 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms);
 // Describes the first member or connection between members that has no alarm yet but is not known
 // to be healthy. Returns "" if there is none. Whether the member `self` is ready is left to the
 // caller.
-std::string what_is_unsettled(const LeaderView& cluster, const std::string& self);
+std::string first_unhealthy_text(const LeaderView& cluster, const std::string& self);
 
 // Returns why objects may be at risk although no alarm says so: the leader has no durability
 // counts, a node has not verified its shards, or some objects are unreadable in the worst case of a

@@ -15,10 +15,10 @@ std::string disk_down_text(const DiskStatus& disk) {
                                   : disk.health == "hangs"   ? "hangs"
                                   : disk.health == "missing" ? "is missing"
                                                              : "has failed";
-    const std::string fate = fate_text(disk);
+    const std::string fate = shard_outlook_text(disk);
     // The reason would ask for the replacement that is under way.
     const bool is_dealt_with = disk.health == "missing" && !disk.replaced_by.empty();
-    return fmt::format("disk {} {}{}{}", whereabouts_text(disk), what,
+    return fmt::format("disk {} {}{}{}", disk_location_text(disk), what,
                        disk.reason.empty() || is_dealt_with ? "" : ": " + disk.reason,
                        fate.empty() ? "" : "; " + fate);
 }
@@ -65,8 +65,9 @@ void raise_for_disks(const MemberStatus& member, Alarms* alarms) {
                           disk_down_text(disk));
         }
         if (disk.health != "degraded") continue;
-        alarms->raise(AlarmId::kDiskDying, disk.disk,
-                      fmt::format("disk {} is degraded: {}", whereabouts_text(disk), disk.reason));
+        alarms->raise(
+            AlarmId::kDiskDying, disk.disk,
+            fmt::format("disk {} is degraded: {}", disk_location_text(disk), disk.reason));
     }
 }
 
@@ -82,7 +83,7 @@ std::string fullest_disk_text(const MemberStatus& member) {
     }
     if (fullest == nullptr) return {};
     return fmt::format(
-        "disk {} has {} of {} free{}{}", whereabouts_text(*fullest),
+        "disk {} has {} of {} free{}{}", disk_location_text(*fullest),
         base::bytes_text(fullest->free_bytes.value_or(0)),
         base::bytes_text(fullest->total_bytes.value_or(0)),
         fullest->full ? ", and takes no new data" : "",

@@ -19,19 +19,19 @@ constexpr Micros kTryLogEvery = std::chrono::seconds(5);
 }  // namespace
 
 HealthChecks::HealthChecks(runtime::World* control, meta::Replica* replica,
-                           std::function<std::string()> objection,
-                           std::function<std::string()> lack)
+                           std::function<std::string()> refusal_reason,
+                           std::function<std::string()> unready_reason)
     : control_(control),
       replica_(replica),
-      objection_(std::move(objection)),
-      lack_(std::move(lack)),
+      refusal_reason_(std::move(refusal_reason)),
+      unready_reason_(std::move(unready_reason)),
       found_(fail(Code::kUnavailable, "the node has not answered its first request yet")) {}
 
 void HealthChecks::start(jobs::Group* group) {
     started_at_ = control_->clock.now();
     group->add(
         {.name = "readiness", .is_chore = true, .every = kLookEvery, .step = [this](jobs::Job*) {
-             return look();
+             return check();
          }});
 }
 
@@ -63,24 +63,24 @@ Result<void> HealthChecks::failure() const {
 }
 
 // A single-node cluster whose Raft log has failed could still read, but must not be sent writes.
-jobs::Step HealthChecks::look() {
+jobs::Step HealthChecks::check() {
     if (is_ending_) co_return jobs::Next::done();
-    const std::string objection = objection_();
-    is_closed_ = !objection.empty();
+    const std::string refusal_reason = refusal_reason_();
+    is_closed_ = !refusal_reason.empty();
     if (is_closed_) {
-        note(fail(Code::kUnavailable, objection));
+        note(fail(Code::kUnavailable, refusal_reason));
         co_return jobs::Next::idle();
     }
     auto viewed = co_await replica_->view();
     if (viewed) has_viewed_ = true;
     Result<void> failed = failure();
-    const std::string lack = viewed ? lack_() : std::string();
-    if (failed && !lack.empty()) {
-        failed = fail(Code::kUnavailable, lack);
+    const std::string unready_reason = viewed ? unready_reason_() : std::string();
+    if (failed && !unready_reason.empty()) {
+        failed = fail(Code::kUnavailable, unready_reason);
     }
     // A single voter gets its view even while apply is stalled, so check for that. The last
     // successful check keeps the node ready during a short stall.
-    const raft::Fitness& fitness = replica_->driver().fitness();
+    const raft::Eligibility& fitness = replica_->driver().fitness();
     if (failed && viewed && fitness.is_apply_waiting() && fitness.applies_nothing()) {
         if (is_ready()) co_return jobs::Next::idle();
         failed = fail(Code::kUnavailable, "the metadata store waits for its disk");

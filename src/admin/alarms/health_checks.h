@@ -29,11 +29,12 @@ class HealthChecks {
     static constexpr std::uint64_t kFindsLeaderWithinS = 30;
     static constexpr std::uint64_t kCatchesUpWithinS = 600;
 
-    // Both pointers must outlive this object. `objection` returns why clients must be refused here,
-    // or "". `lack` returns why the node is not ready although it keeps serving what it can, or "";
-    // it is called after each linearizable read that succeeds.
+    // Both pointers must outlive this object. `refusal_reason` returns why clients must be refused
+    // here, or "". `unready_reason` returns why the node is not ready although it keeps serving
+    // what it can, or ""; it is called after each linearizable read that succeeds.
     HealthChecks(runtime::World* control, meta::Replica* replica,
-                 std::function<std::string()> objection, std::function<std::string()> lack);
+                 std::function<std::string()> refusal_reason,
+                 std::function<std::string()> unready_reason);
 
     // From here on the node may become ready.
     void start(jobs::Group* group);
@@ -50,7 +51,7 @@ class HealthChecks {
     // True if the node could not serve a request yet, but is within the normal start time. Control
     // loop.
     [[nodiscard]] bool is_starting() const;
-    // True while `objection` gives a reason, so that clients are refused. Any loop.
+    // True while `refusal_reason` gives a reason, so that clients are refused. Any loop.
     [[nodiscard]] bool is_closed() const { return is_closed_.load(); }
     // As is_ready(), with the reason as the error. Control loop.
     [[nodiscard]] Result<void> readiness() const;
@@ -58,7 +59,7 @@ class HealthChecks {
     Result<void> health();
 
   private:
-    jobs::Step look();
+    jobs::Step check();
     void note(Result<void> found);
     void try_log();
     runtime::Task<void> write_to_log();
@@ -66,8 +67,8 @@ class HealthChecks {
 
     runtime::World* control_;
     meta::Replica* replica_;
-    const std::function<std::string()> objection_;
-    const std::function<std::string()> lack_;
+    const std::function<std::string()> refusal_reason_;
+    const std::function<std::string()> unready_reason_;
     std::atomic<bool> is_closed_{false};
     // Readiness expires at this time of the control loop's clock, so a node whose control loop
     // hangs stops being ready as well.

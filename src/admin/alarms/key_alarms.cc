@@ -67,7 +67,7 @@ std::string KeyAlarms::compare(std::vector<cluster::NodeKeys> nodes) {
     return difference_;
 }
 
-void KeyAlarms::hear(std::string difference) {
+void KeyAlarms::receive_difference(std::string difference) {
     nodes_.clear();
     rounds_led_ = 0;
     difference_ = std::move(difference);
@@ -103,11 +103,11 @@ void KeyAlarms::judge() {
     update_alarms();
 }
 
-Task<KeyAlarms::Trial> KeyAlarms::try_sample(std::string sample) {
+Task<KeyAlarms::SampleResult> KeyAlarms::try_sample(std::string sample) {
     const auto opened = co_await ring_->try_sample(std::move(sample));
-    if (opened) co_return Trial{false, control_->clock.now() + kTrustSampleFor};
+    if (opened) co_return SampleResult{false, control_->clock.now() + kTrustSampleFor};
     const auto own = co_await ring_->try_sample(ring_->wrapper()->state().sample);
-    co_return Trial{own.has_value(), control_->clock.now() + kAskServiceAgainAfter};
+    co_return SampleResult{own.has_value(), control_->clock.now() + kAskServiceAgainAfter};
 }
 
 // Only the leader knows that all have the master key. The others see that there is a key. It also
@@ -133,7 +133,7 @@ Task<void> KeyAlarms::follow_up() {
     });
     if (due != nodes_.end()) {
         const std::string sample = due->sample;
-        const Trial trial = co_await try_sample(sample);
+        const SampleResult trial = co_await try_sample(sample);
         trials_.insert_or_assign(sample, trial);
         if (!nodes_.empty()) judge();
     }
@@ -159,7 +159,7 @@ std::string KeyAlarms::clear_text(const meta::View& view) const {
                            : "all nodes are up with the same master key");
 }
 
-std::string KeyAlarms::look() {
+std::string KeyAlarms::check() {
     if (!std::exchange(has_caught_up_, true)) update_alarms();
     const auto survey = ring_->survey(replica_->here());
     return survey ? survey->lack : std::string();

@@ -27,7 +27,7 @@ class KeyAlarms {
     // The callbacks for cluster::Host::compare_keys, on the leader, and for on_key_difference, on
     // the nodes that receive the leader's result.
     std::string compare(std::vector<cluster::NodeKeys> nodes);
-    void hear(std::string difference);
+    void receive_difference(std::string difference);
     // Does the work that has to wait for a key service. It tries to unwrap the members' samples
     // (unused keys that they have wrapped), which proves that they use the same service, and
     // creates the cluster's own key when that is due. Call it several times a second, one call at a
@@ -36,7 +36,7 @@ class KeyAlarms {
 
     // Returns why this node cannot encrypt new objects, or "" if it can or need not. Call it after
     // a linearizable read of the metadata has succeeded.
-    std::string look();
+    std::string check();
     void fill_in(proto::Health* health) const;
 
   private:
@@ -48,7 +48,7 @@ class KeyAlarms {
     };
     // The result of trying to unwrap a member's sample. `is_foreign` means that it needs another
     // key.
-    struct Trial {
+    struct SampleResult {
         bool is_foreign = false;
         runtime::Time again_at;
     };
@@ -59,14 +59,14 @@ class KeyAlarms {
     [[nodiscard]] std::string clear_text(const meta::View& view) const;
     [[nodiscard]] bool is_switched_off(const meta::View& view) const;
     [[nodiscard]] bool is_to_be_tried(const cluster::NodeKeys& node) const;
-    runtime::Task<Trial> try_sample(std::string sample);
+    runtime::Task<SampleResult> try_sample(std::string sample);
     runtime::Task<void> make_own_key();
 
     runtime::World* control_;
     meta::Replica* replica_;
     keys::KeyRing* ring_;
-    std::vector<cluster::NodeKeys> nodes_;  // empty while another node leads
-    std::map<std::string, Trial> trials_;   // by sample
+    std::vector<cluster::NodeKeys> nodes_;        // empty while another node leads
+    std::map<std::string, SampleResult> trials_;  // by sample
     std::string difference_;
     int rounds_led_ = 0;  // up to kRoundsToHearAll
     bool do_all_have_wrapper_ = false;

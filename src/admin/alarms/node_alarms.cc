@@ -9,7 +9,7 @@
 
 #include "admin/alarms/disk_alarms.h"
 #include "base/units.h"
-#include "cluster/membership/witness.h"
+#include "cluster/membership/rollback_detector.h"
 
 namespace hamster::admin {
 
@@ -62,7 +62,7 @@ class NodeJudge {
 
 void NodeJudge::judge_metadata() const {
     if (!member_.trouble.empty() && !log_lacks_space() &&
-        member_.trouble != cluster::kSetBackTrouble) {
+        member_.trouble != cluster::kRolledBackTrouble) {
         raise(member_.wants_metadata ? AlarmId::kMetadataDamaged : AlarmId::kMetadataFailed,
               "takes no part in the metadata: " + member_.trouble);
     }
@@ -84,11 +84,12 @@ void NodeJudge::judge_past() const {
                             vitals_.set_back_found_at);
     }
     if (vitals_.set_back == "lacks_entries") {
-        raise(AlarmId::kNodeSetBack, what + ": it does not vote until it has the metadata again");
+        raise(AlarmId::kNodeRolledBack,
+              what + ": it does not vote until it has the metadata again");
     } else if (vitals_.set_back == "lacks_shards") {
-        raise(AlarmId::kNodeSetBack, what + ": it restores its shards");
+        raise(AlarmId::kNodeRolledBack, what + ": it restores its shards");
     } else if (vitals_.set_back == "caught_up") {
-        raise(AlarmId::kNodeWasSetBack, what + ", and has caught up");
+        raise(AlarmId::kNodeWasRolledBack, what + ", and has caught up");
     }
 }
 

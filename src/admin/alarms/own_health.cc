@@ -3,13 +3,13 @@
 #include <string>
 #include <utility>
 
-#include "admin/alarms/alarm_watch.h"
+#include "admin/alarms/alarm_monitor.h"
 #include "admin/alarms/cluster_alarms.h"
-#include "admin/metrics/recorder.h"
+#include "admin/metrics/metrics_recorder.h"
 #include "base/node_names.h"
-#include "cluster/membership/witness.h"
+#include "cluster/membership/rollback_detector.h"
 #include "feed/export/exporter.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 
 namespace hamster::admin {
 
@@ -94,7 +94,7 @@ proto::Health own_health(const Backend& node) {
     }
     node.witness->fill_in(&health);
     health.set_less_redundancy(*node.less_redundancy);
-    health.set_key_alarm(node.key_watch->alarm());
+    health.set_key_alarm(node.key_unlocker->alarm());
     health.set_audit_stream_error(node.feed->exporter().stream_error());
     node.key_alarms->fill_in(&health);
     if (const auto& space = sums.space) {
@@ -127,7 +127,7 @@ proto::ClusterStatus::Member own_member(const Backend& node) {
 }
 
 std::vector<std::string> own_notes(const Backend& node) {
-    std::vector<std::string> notes = node.cluster->keeper().mixups();
+    std::vector<std::string> notes = node.cluster->controller().misconfig_notes();
     node.witness->add_notes(&notes);
     return notes;
 }

@@ -15,7 +15,7 @@ std::vector<proto::DiskHealth> disks_if_started(const Backend& node) {
 
 template <class Value>
 auto of_each_disk(const Backend* node, Value value, bool also_if_down = false) {
-    return [=](base::Collected& out) {
+    return [=](base::SeriesSink& out) {
         for (ToldDisk one : disks_if_started(*node)) {
             if (!also_if_down && is_out_of_use(one)) continue;
             out.add({name_of_disk(node->facts.name, one.disk().number())},
@@ -26,7 +26,7 @@ auto of_each_disk(const Backend* node, Value value, bool also_if_down = false) {
 
 }  // namespace
 
-void show_disks(const Backend* node) {
+void register_disk_gauges(const Backend* node) {
     node->metrics->collect_gauges("hamster_node_disk_down",
                                   "1 while this disk has failed, hangs or is missing", {"disk"},
                                   of_each_disk(node, is_out_of_use, true));
@@ -45,7 +45,7 @@ void show_disks(const Backend* node) {
         of_each_disk(node, [](ToldDisk disk) { return disk.repair().held().bytes(); }));
     node->metrics->collect_gauges(
         "hamster_node_disk_info", "1 for each disk, with the device on which it was seen last",
-        {"disk", "device"}, [node](base::Collected& out) {
+        {"disk", "device"}, [node](base::SeriesSink& out) {
             for (ToldDisk one : disks_if_started(*node)) {
                 out.add({name_of_disk(node->facts.name, one.disk().number()), one.disk().device()},
                         1);
@@ -54,7 +54,7 @@ void show_disks(const Backend* node) {
     node->metrics->collect_gauges(
         "hamster_mirrors_lacking",
         "Copies of its metadata that this node wants on its own disks, and lacks", {},
-        [node](base::Collected& out) {
+        [node](base::SeriesSink& out) {
             if (!node->has_started()) return;
             const auto mirrors = node->disks->mirrors().value_or(proto::MirrorHealth());
             out.add({}, mirrors.wanted() - std::min(mirrors.wanted(), mirrors.current()));

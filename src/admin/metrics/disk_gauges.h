@@ -8,6 +8,6 @@ namespace hamster::admin {
 struct Backend;
 
 // `node` outlives every reading of the metrics.
-void show_disks(const Backend* node);
+void register_disk_gauges(const Backend* node);
 
 }  // namespace hamster::admin

@@ -14,13 +14,13 @@ double in_seconds(runtime::Micros time) { return static_cast<double>(time.count(
 
 }  // namespace
 
-void DiskTrend::note(runtime::Time now, std::uint64_t room_bytes) {
+void DiskTrend::note(runtime::Time now, std::uint64_t writable_bytes) {
     if (open_ && now - open_->began < kWindow) {
-        open_->most_room_bytes = std::max(open_->most_room_bytes, room_bytes);
+        open_->most_writable_bytes = std::max(open_->most_writable_bytes, writable_bytes);
         return;
     }
     if (open_) windows_.push_back(*open_);
-    open_ = Window{now, room_bytes};
+    open_ = Window{now, writable_bytes};
     while (!windows_.empty() && now - windows_.front().began > kSpan) windows_.pop_front();
     // The day notices soon that a disk begins to fill; the week sees a backup that runs each night.
     bytes_per_s_ = std::max(growth_over(std::chrono::days(1)), growth_over(kSpan));
@@ -36,8 +36,8 @@ double DiskTrend::growth_over(runtime::Micros span) const {
     if (last.began + kWindow - back(count - 1).began < kLeastSpan) return 0;
     if (count < 4) return 0;  // the process was stopped for hours
     const auto slope = [&back](std::size_t older, std::size_t newer) {
-        const double taken = static_cast<double>(back(older).most_room_bytes) -
-                             static_cast<double>(back(newer).most_room_bytes);
+        const double taken = static_cast<double>(back(older).most_writable_bytes) -
+                             static_cast<double>(back(newer).most_writable_bytes);
         return taken / in_seconds(back(newer).began - back(older).began);
     };
 
@@ -61,7 +61,7 @@ double DiskTrend::growth_over(runtime::Micros span) const {
 
 std::optional<std::uint64_t> DiskTrend::full_in_s() const {
     if (!open_ || bytes_per_s_ <= 0) return std::nullopt;
-    const double seconds = static_cast<double>(open_->most_room_bytes) / bytes_per_s_;
+    const double seconds = static_cast<double>(open_->most_writable_bytes) / bytes_per_s_;
     if (seconds > in_seconds(kHorizon)) return std::nullopt;
     return std::max<std::uint64_t>(1, static_cast<std::uint64_t>(seconds));
 }

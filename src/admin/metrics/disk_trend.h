@@ -20,8 +20,8 @@ class DiskTrend {
     static constexpr runtime::Micros kSpan = std::chrono::days(7);
     static constexpr runtime::Micros kHorizon = std::chrono::days(365);
 
-    // Adds a sample. `room_bytes` is what can still be written. `now` must never decrease.
-    void note(runtime::Time now, std::uint64_t room_bytes);
+    // Adds a sample. `writable_bytes` is what can still be written. `now` must never decrease.
+    void note(runtime::Time now, std::uint64_t writable_bytes);
     // Returns the seconds until the disk is full, at least 1. Returns nullopt if it is not filling,
     // will not be full within `kHorizon`, or was observed for less than `kLeastSpan`.
     [[nodiscard]] std::optional<std::uint64_t> full_in_s() const;
@@ -29,7 +29,7 @@ class DiskTrend {
   private:
     struct Window {
         runtime::Time began;
-        std::uint64_t most_room_bytes = 0;
+        std::uint64_t most_writable_bytes = 0;
     };
     // Bytes per second over the last `span`; 0: no lasting growth.
     [[nodiscard]] double growth_over(runtime::Micros span) const;

@@ -21,8 +21,8 @@ constexpr std::string_view kKeptMetrics[] = {
     "hamster_shards_live_bytes",       "hamster_shards_sync_seconds"};
 
 // Names are sent, and stay.
-constexpr std::array<KeptSeries, kKeptSeries> kept_table() {
-    using enum KeptSeries::Over;
+constexpr std::array<RecordedSeries, kRecordedSeries> kept_table() {
+    using enum RecordedSeries::Over;
     using In = const Activity&;
     return {{
         {"requests_per_second", "Requests answered", kMean, kSum,
@@ -61,14 +61,14 @@ constexpr std::array<KeptSeries, kKeptSeries> kept_table() {
          [](In /*activity*/) { return std::optional<double>(1); }},
     }};
 }
-constexpr std::array<KeptSeries, kKeptSeries> kKeptTable = kept_table();
+constexpr std::array<RecordedSeries, kRecordedSeries> kKeptTable = kept_table();
 static_assert(!kKeptTable.back().name.empty(), "kKeptSeries is larger than the table");
 
 }  // namespace
 
-std::span<const KeptSeries, kKeptSeries> kept_series() { return kKeptTable; }
+std::span<const RecordedSeries, kRecordedSeries> recorded_series() { return kKeptTable; }
 
-bool is_kept_metric(std::string_view name) {
+bool is_recorded_metric(std::string_view name) {
     return std::ranges::find(kKeptMetrics, name) != std::end(kKeptMetrics);
 }
 
@@ -85,13 +85,13 @@ void History::Ring::note(runtime::Micros uptime, const Point& values) {
         newest = number;
         counts = {};
     }
-    for (std::size_t i = 0; i < kKeptSeries; ++i) {
+    for (std::size_t i = 0; i < kRecordedSeries; ++i) {
         if (std::isnan(values[i])) continue;
         float& kept = points.back()[i];
         counts[i] += 1;
         if (std::isnan(kept)) {
             kept = values[i];
-        } else if (kKeptTable[i].time == KeptSeries::Over::kMost) {
+        } else if (kKeptTable[i].time == RecordedSeries::Over::kMost) {
             kept = std::max(kept, values[i]);
         } else {
             kept += (values[i] - kept) / counts[i];
@@ -101,7 +101,7 @@ void History::Ring::note(runtime::Micros uptime, const Point& values) {
 
 void History::note(runtime::Micros uptime, const Activity& activity) {
     Point values{};
-    for (std::size_t i = 0; i < kKeptSeries; ++i) {
+    for (std::size_t i = 0; i < kRecordedSeries; ++i) {
         values[i] = static_cast<float>(kKeptTable[i].of(activity).value_or(kNotKnown));
     }
     fine_.note(uptime, values);
@@ -114,7 +114,7 @@ proto::HistoryReply History::last(std::chrono::seconds span) const {
         std::min(ring.points.size(), static_cast<std::size_t>(span / ring.step));
     proto::HistoryReply reply;
     reply.set_step_s(static_cast<std::uint32_t>(ring.step.count()));
-    for (std::size_t i = 0; i < kKeptSeries; ++i) {
+    for (std::size_t i = 0; i < kRecordedSeries; ++i) {
         proto::HistoryReply::Series& series = *reply.add_series();
         series.set_name(std::string(kKeptTable[i].name));
         for (std::size_t at = ring.points.size() - count; at < ring.points.size(); ++at) {

@@ -1,7 +1,7 @@
 // An in-memory time series store for the main metrics of one node, so that the last day can be
 // shown without Prometheus. It has two ring buffers of fixed size: one point per 5 s for the last
-// 15 minutes, and one per minute for the last day. admin/metrics/recorder.h fills it. It is lost at
-// a restart. No I/O.
+// 15 minutes, and one per minute for the last day. admin/metrics/metrics_recorder.h fills it. It is
+// lost at a restart. No I/O.
 #pragma once
 
 #include <array>
@@ -19,7 +19,7 @@
 namespace hamster::admin {
 
 // The definition of one recorded series.
-struct KeptSeries {
+struct RecordedSeries {
     enum class Over : std::uint8_t { kSum, kMean, kMost };
     std::string_view name;
     std::string_view help;
@@ -27,10 +27,10 @@ struct KeptSeries {
     Over nodes;  // how the points of all nodes become one: kSum or kMost
     std::optional<double> (*of)(const Activity& activity);
 };
-inline constexpr std::size_t kKeptSeries = 17;
-std::span<const KeptSeries, kKeptSeries> kept_series();
+inline constexpr std::size_t kRecordedSeries = 17;
+std::span<const RecordedSeries, kRecordedSeries> recorded_series();
 // Returns whether a recorded series is computed from this metric.
-bool is_kept_metric(std::string_view name);
+bool is_recorded_metric(std::string_view name);
 
 class History {
   public:
@@ -49,13 +49,13 @@ class History {
     [[nodiscard]] proto::HistoryReply last(std::chrono::seconds span) const;
 
   private:
-    using Point = std::array<float, kKeptSeries>;  // NaN: not known
+    using Point = std::array<float, kRecordedSeries>;  // NaN: not known
     struct Ring {
         std::chrono::seconds step;
         std::chrono::seconds span;
         std::deque<Point> points{};  // span / step at most
         std::int64_t newest = -1;    // the number of the last point's step since the start
-        std::array<float, kKeptSeries> counts{};  // of the values in the last point
+        std::array<float, kRecordedSeries> counts{};  // of the values in the last point
         void note(runtime::Micros uptime, const Point& values);
     };
 

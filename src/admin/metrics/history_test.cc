@@ -18,7 +18,7 @@ Activity with(std::int64_t value) {
     node.gauge("hamster_s3_connections", "C").set(value);
     node.gauge("hamster_limit_queued_requests", "Q").set(value);
     Activity activity;
-    activity.add({}, node.snapshot(is_kept_metric), 5);
+    activity.add({}, node.snapshot(is_recorded_metric), 5);
     return activity;
 }
 

@@ -2,12 +2,12 @@
 
 namespace hamster::admin {
 
-void show_site(base::Metrics* metrics, const SiteStatus* site) {
+void register_site_gauges(base::Metrics* metrics, const SiteStatus* site) {
     const auto of = [](const auto* figure) -> base::Collector {
-        return [figure](base::Collected& out) { out.add({}, static_cast<double>(*figure)); };
+        return [figure](base::SeriesSink& out) { out.add({}, static_cast<double>(*figure)); };
     };
     metrics->collect_gauges("hamster_site_role", "1 for the role that this site has", {"role"},
-                            [site](base::Collected& out) { out.add({site->role}, 1); });
+                            [site](base::SeriesSink& out) { out.add({site->role}, 1); });
     metrics->collect_gauges("hamster_site_ready",
                             "1 while the second site lacks nothing, as last heard", {},
                             of(&site->ready));

@@ -9,6 +9,6 @@
 namespace hamster::admin {
 
 // Registers the gauges. `site` outlives every snapshot of the metrics.
-void show_site(base::Metrics* metrics, const SiteStatus* site);
+void register_site_gauges(base::Metrics* metrics, const SiteStatus* site);
 
 }  // namespace hamster::admin

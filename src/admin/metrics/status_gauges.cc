@@ -84,10 +84,10 @@ std::int64_t as_gauge(std::uint64_t value) { return static_cast<std::int64_t>(va
 
 StatusGauges::StatusGauges(Backend* node)
     : node_(node), gauges_(std::make_shared<Gauges>(*node->metrics)) {
-    show_usage(node->metrics, &node->usage);
-    show_targets(node->metrics, &gauges_->targets);
-    show_links(node->metrics, &gauges_->links);
-    show_site(node->metrics, &gauges_->site);
+    register_usage_gauges(node->metrics, &node->usage);
+    register_target_gauges(node->metrics, &gauges_->targets);
+    register_link_gauges(node->metrics, &gauges_->links);
+    register_site_gauges(node->metrics, &gauges_->site);
 }
 
 Task<void> StatusGauges::refresh() {

@@ -174,14 +174,14 @@ double without_noise(double value) {
     return digits < 0 ? std::round(value * unit) / unit : std::round(value / unit) * unit;
 }
 
-void merge_in(const proto::HistoryReply::Series& sent, KeptSeries::Over over,
+void merge_in(const proto::HistoryReply::Series& sent, RecordedSeries::Over over,
               std::vector<std::optional<double>>* values) {
     auto into = values->rbegin();
     for (int at = sent.values_size() - 1; at >= 0 && into != values->rend(); --at, ++into) {
         const double value = sent.values(at);
         if (!std::isfinite(value)) continue;
         const double so_far = into->value_or(0);
-        *into = over == KeptSeries::Over::kSum ? so_far + value : std::max(so_far, value);
+        *into = over == RecordedSeries::Over::kSum ? so_far + value : std::max(so_far, value);
     }
 }
 
@@ -208,7 +208,7 @@ proto::MetricsReply reply_with(const base::MetricsSnapshot& snapshot) {
     return reply;
 }
 
-ClusterMetrics merge_metrics(const std::vector<FromNode<proto::MetricsReply>>& nodes) {
+ClusterMetrics merge_metrics(const std::vector<NodeReply<proto::MetricsReply>>& nodes) {
     // A leader that is cut off may not know yet that there is a newer one.
     std::vector<std::size_t> order(nodes.size());
     std::iota(order.begin(), order.end(), 0);
@@ -246,7 +246,7 @@ ClusterMetrics merge_metrics(const std::vector<FromNode<proto::MetricsReply>>& n
     return all;
 }
 
-MetricsHistory merge_histories(const std::vector<FromNode<proto::HistoryReply>>& nodes,
+MetricsHistory merge_histories(const std::vector<NodeReply<proto::HistoryReply>>& nodes,
                                std::chrono::seconds span) {
     const std::chrono::seconds step = History::step_for(span);
     MetricsHistory all;
@@ -260,8 +260,8 @@ MetricsHistory merge_histories(const std::vector<FromNode<proto::HistoryReply>>&
             all.nodes.back().silent = "its release keeps the history in other steps";
         }
     }
-    all.series.reserve(kKeptSeries);
-    for (const KeptSeries& kept : kept_series()) {
+    all.series.reserve(kRecordedSeries);
+    for (const RecordedSeries& kept : recorded_series()) {
         std::vector<std::optional<double>> values(static_cast<std::size_t>(span / step));
         for (const auto& node : nodes) {
             if (node.reply.step_s() != all.step_seconds) continue;

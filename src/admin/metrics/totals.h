@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/ops/ask_members.h"
 #include "admin/ops/metrics.h"
+#include "admin/ops/query_members.h"
 #include "base/metrics.h"
 #include "proto/metrics.pb.h"
 
@@ -18,10 +18,10 @@ namespace hamster::admin {
 proto::MetricsReply reply_with(const base::MetricsSnapshot& snapshot);
 
 // Neither function sets the `time` of its result; the caller does.
-ClusterMetrics merge_metrics(const std::vector<FromNode<proto::MetricsReply>>& nodes);
+ClusterMetrics merge_metrics(const std::vector<NodeReply<proto::MetricsReply>>& nodes);
 // Each series has span / step values. The newest points of all nodes count as the same time: no
 // clock is compared, and the error is less than a step.
-MetricsHistory merge_histories(const std::vector<FromNode<proto::HistoryReply>>& nodes,
+MetricsHistory merge_histories(const std::vector<NodeReply<proto::HistoryReply>>& nodes,
                                std::chrono::seconds span);
 
 }  // namespace hamster::admin

@@ -9,7 +9,7 @@
 namespace hamster::admin::totals_test {
 namespace {
 
-using Sent = FromNode<proto::MetricsReply>;
+using Sent = NodeReply<proto::MetricsReply>;
 
 Sent node_with(std::string name, std::int64_t value, std::uint64_t leads_term = 0) {
     base::Metrics node;
@@ -72,7 +72,7 @@ TEST(Totals, LeaveOutWhatALaterReleaseHasChanged) {
 
 TEST(Totals, AsJsonAndAsSent) {
     base::Metrics node;
-    node.collect_gauges("g", "G", {"l"}, [](base::Collected& out) {
+    node.collect_gauges("g", "G", {"l"}, [](base::SeriesSink& out) {
         out.add({"x"}, -2);
         out.add({"y"}, std::nan(""));
     });
@@ -91,8 +91,8 @@ TEST(Totals, AsJsonAndAsSent) {
               "\x11\0\0\0\0\0\0\0\xc0\x10\x01\x18\x02"sv);
 }
 
-FromNode<proto::HistoryReply> remembering(std::string name, const std::vector<float>& values) {
-    FromNode<proto::HistoryReply> sent{std::move(name), "", {}};
+NodeReply<proto::HistoryReply> remembering(std::string name, const std::vector<float>& values) {
+    NodeReply<proto::HistoryReply> sent{std::move(name), "", {}};
     sent.reply.set_step_s(5);
     for (const char* kept : {"requests_per_second", "latency_p99_seconds", "of_a_later_release"}) {
         auto& series = *sent.reply.add_series();

@@ -21,9 +21,9 @@ Vitals::Vitals(Backend* node, Sources sources) : node_(node), sources_(std::move
     collect_raft();
     collect_stalls();
     collect_times();
-    show_disks(node_);
+    register_disk_gauges(node_);
     const auto if_known = [](const std::uint64_t* value) {
-        return [value](base::Collected& out) {
+        return [value](base::SeriesSink& out) {
             if (*value != 0) out.add({}, static_cast<double>(*value));
         };
     };
@@ -50,7 +50,7 @@ void Vitals::collect_raft() {
                      [driver] { return static_cast<double>(driver->applied().value); });
     metrics.collect_gauges("hamster_raft_lag_entries",
                            "Committed entries that another member lacks; only on the leader",
-                           {"member"}, [this, driver](base::Collected& out) {
+                           {"member"}, [this, driver](base::SeriesSink& out) {
                                const std::uint64_t commit = driver->core().commit().value;
                                for (const auto& [id, peer] : driver->core().progress()) {
                                    if (id == node_->facts.node) continue;
@@ -63,7 +63,7 @@ void Vitals::collect_raft() {
 
 void Vitals::collect_stalls() {
     const auto of_both = [this](std::atomic<std::uint64_t> kv::Stalls::* count, double per_unit) {
-        return [this, count, per_unit](base::Collected& out) {
+        return [this, count, per_unit](base::SeriesSink& out) {
             const auto read = [&](const kv::Stalls* stalls) {
                 return static_cast<double>((stalls->*count).load()) / per_unit;
             };
@@ -85,19 +85,19 @@ void Vitals::collect_times() {
     metrics.collect_gauges(
         "hamster_clock_ahead_seconds",
         "This node's clock minus the median of the voters' clocks; absent without a leader", {},
-        [this](base::Collected& out) {
+        [this](base::SeriesSink& out) {
             if (const auto ms = clock_ahead_ms()) out.add({}, static_cast<double>(*ms) / 1000);
         });
     metrics.collect_gauges("hamster_disk_full_in_seconds",
                            "Time until a disk is full; absent while none is filling", {},
-                           [this](base::Collected& out) {
+                           [this](base::SeriesSink& out) {
                                const auto seconds = full_in_s();
                                if (seconds) out.add({}, static_cast<double>(*seconds));
                            });
     metrics.collect_gauges(
         "hamster_expires_in_seconds",
         "Time until a certificate or the token of Vault ends; negative afterwards", {"what"},
-        [this](base::Collected& out) {
+        [this](base::SeriesSink& out) {
             proto::Health health;
             fill_in(&health);
             const auto now_s = static_cast<std::int64_t>(node_->metadata->clocks_now() / 1000);
@@ -179,7 +179,7 @@ void Vitals::fill_in(proto::Health* health) const {
     const meta::View view = node_->metadata->here();
     health->set_certificate_end_ms(view.shown_date(node_->cluster->certificate_ends_ms()));
     health->set_ca_end_ms(view.shown_date(ca_end_ms_));
-    health->set_token_end_ms(node_->key_watch->token_end_ms());
+    health->set_token_end_ms(node_->key_unlocker->token_end_ms());
     health->set_disk_full_in_s(full_in_s().value_or(0));
     if (stalled_.empty()) return;
     health->set_stalled_ms((stalled_.back().total_us - stalled_.front().total_us) / 1000);

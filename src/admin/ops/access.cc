@@ -8,10 +8,10 @@
 #include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
-#include "base/letters.h"
-#include "iam/giving.h"
+#include "base/ascii_case.h"
 #include "iam/open_roles.h"
 #include "iam/policy_names.h"
+#include "iam/privilege_escalation.h"
 #include "iam/rules.h"
 #include "iam/web_token.h"
 #include "s3/auth/built_in_policies.h"
@@ -224,7 +224,7 @@ Outcome<> plan_attaching(AccessChange& change, const AttachRequest& request, boo
 
 Outcome<PolicyVerdict> verdict_on(const meta::View& view, const PolicyTestRequest& request,
                                   std::uint64_t now_ms) {
-    s3::AccessQuestion question{request.user, request.action, request.resource, {}};
+    s3::PolicySimulation question{request.user, request.action, request.resource, {}};
     for (const std::vector<std::string>& fact : request.context) {
         if (fact.size() > 2) {
             return iam::refuse(iam::kInvalidInput, R"("context" has pairs of a key and one value)");
@@ -337,7 +337,7 @@ Outcome<Entity> managed_policy_named(const meta::View& view, const std::string& 
 }
 
 Task<Result<PolicyList>> list_policies(UsersCall* node, Nothing /*request*/) {
-    return plan_to_read<PolicyList>(node, policies_in);
+    return read_on_pool_urgently<PolicyList>(node, policies_in);
 }
 
 Task<Result<Noted>> put_policy(UsersCall* node, PolicyRequest request) {
@@ -370,13 +370,13 @@ Task<Result<Noted>> detach_policy(UsersCall* node, AttachRequest request) {
 }
 
 Task<Result<PolicyVerdict>> test_policies(UsersCall* node, PolicyTestRequest request) {
-    return plan_to_read<PolicyVerdict>(node, [=](const meta::View& view) {
+    return read_on_pool_urgently<PolicyVerdict>(node, [=](const meta::View& view) {
         return verdict_on(view, request, node->metadata->clocks_now());
     });
 }
 
 Task<Result<GroupList>> list_groups(UsersCall* node, Nothing /*request*/) {
-    return plan_to_read<GroupList>(node, groups_in);
+    return read_on_pool_urgently<GroupList>(node, groups_in);
 }
 
 Task<Result<Noted>> create_group(UsersCall* node, EntityRequest request) {
@@ -406,7 +406,7 @@ Task<Result<Noted>> remove_from_group(UsersCall* node, MembershipRequest request
 }
 
 Task<Result<ProviderList>> list_providers(UsersCall* node, Nothing /*request*/) {
-    return plan_to_read<ProviderList>(node, providers_in);
+    return read_on_pool_urgently<ProviderList>(node, providers_in);
 }
 
 Task<Result<Noted>> put_provider(UsersCall* node, ProviderRequest request) {
@@ -424,7 +424,7 @@ Task<Result<Noted>> delete_provider(UsersCall* node, EntityRequest request) {
 
 std::vector<Operation> access_operations() {
     return {
-        declare_operation("ListPolicies", "GET /v1/policies", kReads | kLongAnswer, list_policies,
+        declare_operation("ListPolicies", "GET /v1/policies", kReads | kLongResponse, list_policies,
                           "List the policies, and who has them"),
         declare_operation("PutPolicy", "POST /v1/policies/put", kChanges, put_policy,
                           "Make or replace a policy")
@@ -440,7 +440,7 @@ std::vector<Operation> access_operations() {
             .logged_as("took the policy {} away"),
         declare_operation("TestPolicies", "POST /v1/policies/test", kReads, test_policies,
                           "Say whether a user may do something, and why"),
-        declare_operation("ListGroups", "GET /v1/groups", kReads | kLongAnswer, list_groups,
+        declare_operation("ListGroups", "GET /v1/groups", kReads | kLongResponse, list_groups,
                           "List the groups, their users and policies"),
         declare_operation("CreateGroup", "POST /v1/groups/create", kChanges, create_group,
                           "Make a group of users")
@@ -454,7 +454,7 @@ std::vector<Operation> access_operations() {
         declare_operation("RemoveFromGroup", "POST /v1/groups/remove", kChanges, remove_from_group,
                           "Take a user out of a group")
             .logged_as("changed the group {}", "user", " to be without {}"),
-        declare_operation("ListProviders", "GET /v1/providers", kReads | kLongAnswer,
+        declare_operation("ListProviders", "GET /v1/providers", kReads | kLongResponse,
                           list_providers, "List the OpenID providers"),
         declare_operation("PutProvider", "POST /v1/providers/put", kChanges, put_provider,
                           "Accept the tokens of an OpenID provider; its name is its URL")

@@ -33,7 +33,7 @@ Task<Result<BackupNoted>> note_backup_kept(BackupCall* node, KeptRequest request
     if (!written || written->file.empty() || written->index != request.log_entry) {
         co_return fail(Code::kConflict, "it is not the last backup that this node wrote");
     }
-    co_await node->backup->forget_file();
+    co_await node->backup->remove_backup_file();
     proto::Command command;
     proto::Backup& backup = *command.mutable_note_backup()->mutable_backup();
     backup.set_index(written->index);

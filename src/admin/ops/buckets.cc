@@ -128,12 +128,13 @@ Result<Creation> plan_creation(const Call& node, const meta::View& view,
     row.set_name(request.bucket);
     row.set_bucket_id(std::string(id.view()));
     row.set_owner(std::string(base::UserId{}.view()));
-    TRY(node.entrance->admit_to_bucket(view, row, "s3:CreateBucket"));
+    TRY(node.request_endpoint->authorize_for_bucket(view, row, "s3:CreateBucket"));
     if (has_versioning || request.object_lock) {
-        TRY(node.entrance->admit_to_bucket(view, row, "s3:PutBucketVersioning"));
+        TRY(node.request_endpoint->authorize_for_bucket(view, row, "s3:PutBucketVersioning"));
     }
     if (request.object_lock) {
-        TRY(node.entrance->admit_to_bucket(view, row, "s3:PutBucketObjectLockConfiguration"));
+        TRY(node.request_endpoint->authorize_for_bucket(view, row,
+                                                        "s3:PutBucketObjectLockConfiguration"));
     }
     const std::string why(meta::why_read_only(site));
     if (!why.empty()) return fail(Code::kPrecondition, why);
@@ -153,12 +154,13 @@ Result<Creation> plan_creation(const Call& node, const meta::View& view,
 Result<proto::Command> plan_deletion(const Call& node, const meta::View& view,
                                      const std::string& name) {
     TRY_ASSIGN(const proto::Bucket bucket, find_bucket(view, name));
-    TRY(node.entrance->admit_to_bucket(view, bucket, "s3:DeleteBucket"));
+    TRY(node.request_endpoint->authorize_for_bucket(view, bucket, "s3:DeleteBucket"));
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     if (const std::string why(meta::why_read_only(site)); !why.empty()) {
         // As in S3, a second site lets its operator delete where `site allow -deletes` says so.
         TRY_ASSIGN(const proto::Allowance allowed, meta::allowance_of(view, id_of(bucket)));
-        if (!meta::is_second_site(site) || !allowed.deletes() || node.entrance->caller() != nullptr)
+        if (!meta::is_second_site(site) || !allowed.deletes() ||
+            node.request_endpoint->caller() != nullptr)
             return fail(Code::kPrecondition, why);
     }
     TRY_ASSIGN(const proto::BucketCounters counters, view.counters(id_of(bucket)));
@@ -232,7 +234,7 @@ runtime::Task<Result<Nothing>> delete_bucket(Call* node, BucketToDelete request)
 
 std::vector<Operation> buckets_operations() {
     return {
-        declare_operation("ListBuckets", "POST /v1/buckets", kReads | kLongAnswer | kAfterStart,
+        declare_operation("ListBuckets", "POST /v1/buckets", kReads | kLongResponse | kAfterStart,
                           list_buckets, "List buckets, and say where applications reach them"),
         declare_operation("CreateBucket", "POST /v1/buckets/create", kChanges | kAfterStart,
                           create_bucket, "Make a bucket, with your rights in S3")

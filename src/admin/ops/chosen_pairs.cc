@@ -10,9 +10,9 @@
 #include "admin/declare.h"
 #include "admin/identities.h"
 #include "admin/ops/metadata_calls.h"
-#include "admin/root_pairs.h"
-#include "iam/giving.h"
-#include "iam/namesakes.h"
+#include "admin/root_key_pairs.h"
+#include "iam/privilege_escalation.h"
+#include "iam/stale_grants.h"
 #include "iam/stops.h"
 #include "meta/view/temporary_keys.h"
 #include "runtime/sync.h"
@@ -50,7 +50,7 @@ Result<void> check_chosen_id(std::string_view id) {
 // This waits until that time has passed.
 Task<void> outwait_old_links(UsersCall* node, std::string id) {
     const auto key = node->metadata->here().credential(id).value_or(std::nullopt);
-    if (key) co_await iam::outwait_stop(&node->control->clock, key->stopped_ms());
+    if (key) co_await iam::wait_until_after_stop(&node->control->clock, key->stopped_ms());
 }
 
 }  // namespace
@@ -59,7 +59,7 @@ Result<void> check_chosen_pair(const UsersCall& node, const KeyPair& pair) {
     return check_chosen_pair(*node.root, node.facts.allows_weak_keys, pair);
 }
 
-Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const KeyPair& pair) {
+Result<void> check_chosen_pair(const RootKeyPairs& root, bool allows_weak, const KeyPair& pair) {
     TRY(check_chosen_id(pair.access_key_id));
     const std::string& secret = pair.secret_access_key;
     const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
@@ -87,7 +87,7 @@ Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const Ke
 
 // The temporary keys of a revoked key are refused only because no key has its id. With a new key of
 // that id they would work again, so their rows go first.
-Task<Result<void>> clear_key_id(UsersCall* node, std::string id) {
+Task<Result<void>> prepare_key_id(UsersCall* node, std::string id) {
     // A node whose clock is behind still accepts what has ended here.
     constexpr std::uint64_t kMarginMs = 24ULL * 60 * 60 * 1000;
     const std::uint64_t from_ms = std::max(node->metadata->clocks_now(), kMarginMs) - kMarginMs;
@@ -99,17 +99,17 @@ Task<Result<void>> clear_key_id(UsersCall* node, std::string id) {
         TRY_ASSIGN(Ids found, meta::temporary_keys_from(view, id, from_ms));
         return found;
     };
-    CO_TRY_ASSIGN(Ids left, co_await plan_to_read<Ids>(node, std::move(find)));
+    CO_TRY_ASSIGN(Ids left, co_await read_on_pool_urgently<Ids>(node, std::move(find)));
     // Without the details: a policy among them has not been accepted yet.
     proto::Caller caller = node->caller();
     caller.clear_details();
-    meta::OnBehalf asked(node->metadata, std::move(caller));
-    const Giver giver{.through = &asked};
+    meta::AttributingGroup asked(node->metadata, std::move(caller));
+    const Requester requester{.through = &asked};
     while (!left.empty()) {
         std::vector<Task<Result<void>>> revokes;
         revokes.reserve(kRevokedAtOnce);
         for (; !left.empty() && revokes.size() < kRevokedAtOnce; left.pop_back()) {
-            revokes.push_back(node->identities->revoke_key(std::move(left.back()), giver));
+            revokes.push_back(node->identities->revoke_key(std::move(left.back()), requester));
         }
         const auto revoked = co_await runtime::when_all(std::move(revokes));
         for (const Result<void>& one : revoked) {
@@ -119,26 +119,26 @@ Task<Result<void>> clear_key_id(UsersCall* node, std::string id) {
     co_return Result<void>{};
 }
 
-Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::string name,
-                                                         Caller caller) {
+Task<Result<std::optional<std::string>>> prepare_user_name(UsersCall* node, std::string name,
+                                                           Caller caller) {
     CO_TRY(check_user_name(name));
     auto viewed = co_await node->metadata->view();
     CO_TRY(viewed);
     proto::User user;
     user.set_name(std::move(name));
-    const iam::Newcomer newcomer{meta::entity_of(user)};
-    auto find = [&viewed, &newcomer] { return iam::old_grants(*viewed, newcomer); };
+    const iam::NewPrincipal newcomer{meta::entity_of(user)};
+    auto find = [&viewed, &newcomer] { return iam::find_stale_grants(*viewed, newcomer); };
     CO_TRY_ASSIGN(const auto grants, co_await runtime::run_blocking(&node->control->pool, find,
                                                                     runtime::WorkKind::kComputes));
     if (grants.empty()) co_return std::nullopt;
     // For others, iam::change() does it once their rights are checked.
     if (iam::is_root_or_socket(caller)) {
-        const auto ended =
-            co_await iam::end_old_grants(node->metadata, &node->control->pool, *viewed, newcomer);
+        const auto ended = co_await iam::revoke_stale_grants(node->metadata, &node->control->pool,
+                                                             *viewed, newcomer);
         if (!ended) co_return std::unexpected(ended.error().as_error());
     }
     std::vector<std::string> holders;
-    for (const iam::OldGrant& grant : grants) holders.push_back(grant.holder);
+    for (const iam::StaleGrant& grant : grants) holders.push_back(grant.holder);
     co_return fmt::format(
         "an earlier user of this name had access to: {}. The new user does not get it. To give "
         "it, name the user in those policies again",
@@ -148,10 +148,11 @@ Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::s
 Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request) {
     KeyPair pair{request.access_key_id, std::move(request.secret_access_key)};
     CO_TRY(check_chosen_pair(*node, pair));
-    CO_TRY(co_await clear_key_id(node, pair.access_key_id));
-    CO_TRY_ASSIGN(const auto warning, co_await clear_user_name(node, request.name, request.caller));
-    const Giver giver{request.caller, &node->control->pool, node->changes()};
-    CO_TRY(co_await node->identities->create_user(request.name, giver, std::move(pair)));
+    CO_TRY(co_await prepare_key_id(node, pair.access_key_id));
+    CO_TRY_ASSIGN(const auto warning,
+                  co_await prepare_user_name(node, request.name, request.caller));
+    const Requester requester{request.caller, &node->control->pool, node->changes()};
+    CO_TRY(co_await node->identities->create_user(request.name, requester, std::move(pair)));
     co_await outwait_old_links(node, request.access_key_id);
     co_return ChosenKey{request.name, request.access_key_id, warning};
 }
@@ -161,9 +162,9 @@ Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair reques
     CO_TRY(check_chosen_pair(*node, pair));
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
     limits.name = request.key_name.value_or("");
-    CO_TRY(co_await clear_key_id(node, pair.access_key_id));
-    const Giver giver{request.caller, &node->control->pool, node->changes()};
-    CO_TRY(co_await node->identities->create_key(request.name, std::move(limits), giver,
+    CO_TRY(co_await prepare_key_id(node, pair.access_key_id));
+    const Requester requester{request.caller, &node->control->pool, node->changes()};
+    CO_TRY(co_await node->identities->create_key(request.name, std::move(limits), requester,
                                                  std::move(pair)));
     co_await outwait_old_links(node, request.access_key_id);
     co_return ChosenKey{request.name, request.access_key_id};

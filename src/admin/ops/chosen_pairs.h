@@ -67,14 +67,16 @@ struct ChosenKey {
 
 // Checks the form and the strength of the pair, and that the id is not root's. Any thread.
 Result<void> check_chosen_pair(const UsersCall& node, const iam::KeyPair& pair);
-Result<void> check_chosen_pair(const RootPairs& root, bool allows_weak, const iam::KeyPair& pair);
+Result<void> check_chosen_pair(const RootKeyPairs& root, bool allows_weak,
+                               const iam::KeyPair& pair);
 // Call it before a key gets a chosen id. Revokes the temporary keys that are left from an earlier
 // key with this id. Fails if a key has the id now.
-runtime::Task<Result<void>> clear_key_id(UsersCall* node, std::string id);
+runtime::Task<Result<void>> prepare_key_id(UsersCall* node, std::string id);
 // Call it before a user is created, so that it does not inherit what policies grant to an earlier
 // user of this name. Returns a warning if there are such grants.
-runtime::Task<Result<std::optional<std::string>>> clear_user_name(UsersCall* node, std::string name,
-                                                                  Caller caller);
+runtime::Task<Result<std::optional<std::string>>> prepare_user_name(UsersCall* node,
+                                                                    std::string name,
+                                                                    Caller caller);
 
 runtime::Task<Result<ChosenKey>> create_user_with_pair(UsersCall* node, UserWithPair request);
 runtime::Task<Result<ChosenKey>> create_key_with_pair(UsersCall* node, KeyWithPair request);

@@ -197,7 +197,7 @@ void add_what_disks_waste(LeaderView* view) {
 
 Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::LiveFrom live_from) {
     cluster::Cluster* const cluster = node->cluster;
-    auto asked = co_await cluster->keeper().status(live_from);
+    auto asked = co_await cluster->controller().status(live_from);
     if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
     const proto::ClusterStatus& status = *asked;
     const auto leader = base::NodeId::from_bytes(status.leader()).value_or(base::NodeId{});

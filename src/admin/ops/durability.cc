@@ -26,8 +26,8 @@ auto labelled_domains(const proto::Durability& counts) {
     return domains;
 }
 
-auto survivors_collector(const cluster::DurabilityKeeper* keeper, Measure measure) {
-    return [keeper, measure](base::Collected& out) {
+auto survivors_collector(const cluster::DurabilityMonitor* keeper, Measure measure) {
+    return [keeper, measure](base::SeriesSink& out) {
         const proto::Durability* const counts = keeper->latest();
         if (counts == nullptr) return;
         for (const auto& [label, domain] : labelled_domains(*counts)) {
@@ -39,15 +39,15 @@ auto survivors_collector(const cluster::DurabilityKeeper* keeper, Measure measur
     };
 }
 
-auto unreadable_collector(const cluster::DurabilityKeeper* keeper, Measure measure) {
-    return [keeper, measure](base::Collected& out) {
+auto unreadable_collector(const cluster::DurabilityMonitor* keeper, Measure measure) {
+    return [keeper, measure](base::SeriesSink& out) {
         const proto::Durability* const counts = keeper->latest();
         if (counts != nullptr) out.add({}, static_cast<double>((counts->unreadable().*measure)()));
     };
 }
 
-auto planned_collector(const cluster::DurabilityKeeper* keeper) {
-    return [keeper](base::Collected& out) {
+auto planned_collector(const cluster::DurabilityMonitor* keeper) {
+    return [keeper](base::SeriesSink& out) {
         const proto::Durability* const counts = keeper->latest();
         if (counts == nullptr) return;
         for (const auto& [label, domain] : labelled_domains(*counts)) {
@@ -71,7 +71,7 @@ std::optional<DurabilityStatus> durability_status(const proto::ClusterStatus& st
     return DurabilityStatus{.counts = std::move(counts)};
 }
 
-void export_durability(const cluster::DurabilityKeeper* keeper, base::Metrics* metrics) {
+void register_durability_gauges(const cluster::DurabilityMonitor* keeper, base::Metrics* metrics) {
     metrics->gauge_fn("hamster_durability_known",
                       "1 while this node knows what survives; else those series are absent",
                       [keeper] { return keeper->latest() == nullptr ? 0.0 : 1.0; });

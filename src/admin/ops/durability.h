@@ -1,6 +1,6 @@
 // Reports how much of the stored data survives how many further failures of disks, nodes, hosts or
 // zones, as a part of the cluster status and as metrics. The Raft leader does the counting
-// (`DurabilityKeeper`). One "object" here is one blob: the body of a PUT or of a multipart part.
+// (`DurabilityMonitor`). One "object" here is one blob: the body of a PUT or of a multipart part.
 // Copies that share a blob count once.
 #pragma once
 
@@ -11,7 +11,7 @@
 
 #include "admin/fields.h"
 #include "base/metrics.h"
-#include "cluster/layout/durability_keeper.h"
+#include "cluster/layout/durability_monitor.h"
 #include "proto/cluster.pb.h"
 
 namespace hamster::admin {
@@ -71,7 +71,8 @@ struct DurabilityStatus {
 // Returns nullopt if the leader runs a release that does not count.
 std::optional<DurabilityStatus> durability_status(const proto::ClusterStatus& status);
 
-// Registers the gauges. `keeper` must outlive every scrape of the metrics.
-void export_durability(const cluster::DurabilityKeeper* keeper, base::Metrics* metrics);
+// Registers the gauges. `controller` must outlive every scrape of the metrics.
+void register_durability_gauges(const cluster::DurabilityMonitor* controller,
+                                base::Metrics* metrics);
 
 }  // namespace hamster::admin

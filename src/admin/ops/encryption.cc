@@ -35,7 +35,7 @@ Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest reques
         CO_TRY(co_await set_rule(node, what != "off", begins));
         if (!begins) co_return Encryption{.on = what == "on"};
     }
-    cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
+    cluster::LayoutController& layout = node->cluster->controller().layout();
     if (what == "stop") {
         CO_TRY(co_await layout.stop_encrypting(node->changes()));
     }
@@ -51,7 +51,7 @@ Task<Result<Encryption>> set_encryption(KeysCall* node, EncryptionRequest reques
 std::vector<Operation> encryption_operations() {
     return {
         declare_operation(
-            "SetEncryption", "POST /v1/encryption", kChanges | kCanLook | kAfterStart,
+            "SetEncryption", "POST /v1/encryption", kChanges | kPollable | kAfterStart,
             set_encryption,
             "Encrypt all objects. `do`: on or off for new ones; existing, look or stop for older")
             .logged_as("set the encryption of all objects"),

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "shards/kept_free.h"
+#include "shards/reserved_space.h"
 
 namespace hamster::admin {
 
@@ -34,7 +34,7 @@ std::optional<std::uint64_t> bytes_that_fit(std::span<const MemberStatus> member
             if (other == disk || std::ranges::contains(disk->same_device_as, other->disk))
                 share += share_of(other);
         }
-        const std::uint64_t kept = shards::kept_free_of(disk->total_bytes.value_or(0));
+        const std::uint64_t kept = shards::reserved_space_of(disk->total_bytes.value_or(0));
         const std::uint64_t free =
             disk->full ? 0 : std::max(disk->free_bytes.value_or(0), kept) - kept;
         const double until_full = static_cast<double>(free) * all_shares / share;

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "shards/kept_free.h"
+#include "shards/reserved_space.h"
 
 namespace hamster::admin {
 namespace {
@@ -16,7 +16,7 @@ MemberStatus node_with_room(std::initializer_list<std::uint64_t> rooms) {
         DiskStatus& disk = member.disks.emplace_back();
         disk.disk = name_of_disk("n1", static_cast<std::uint32_t>(member.disks.size()));
         disk.total_bytes = kDiskBytes;
-        disk.free_bytes = room + shards::kept_free_of(kDiskBytes);
+        disk.free_bytes = room + shards::reserved_space_of(kDiskBytes);
         disk.slots = 10;
     }
     return member;

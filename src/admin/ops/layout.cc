@@ -7,7 +7,7 @@
 #include "admin/declare.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
-#include "cluster/layout/layout_keeper.h"
+#include "cluster/layout/layout_controller.h"
 #include "placement/profile.h"
 #include "placement/usable.h"
 
@@ -135,8 +135,9 @@ DrainQuestion drain_question(const cluster::DrainPlan& plan, const MemberRows& n
 Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
     CO_TRY_ASSIGN(const base::NodeId id, co_await find_member(node, request.node));
     Drain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
-    CO_TRY_ASSIGN(const cluster::DrainPlan plan, co_await node->cluster->keeper().layout().drain(
-                                                     id, request.agreed, node->changes()));
+    CO_TRY_ASSIGN(
+        const cluster::DrainPlan plan,
+        co_await node->cluster->controller().layout().drain(id, request.agreed, node->changes()));
     answer.nodes_left = plan.nodes;
     answer.draining = !plan.must_ask() || request.agreed;
     answer.warning = plan.notice;
@@ -152,12 +153,12 @@ Task<Result<Drain>> drain_node(ClusterCall* node, DrainRequest request) {
 Task<Result<Undrain>> undrain_node(ClusterCall* node, NodeRequest request) {
     CO_TRY_ASSIGN(const base::NodeId id, co_await find_member(node, request.node));
     Undrain answer{.node = node->cluster->roster().name_of(id), .node_id = id.hex()};
-    CO_TRY(co_await node->cluster->keeper().layout().undrain(id, node->changes()));
+    CO_TRY(co_await node->cluster->controller().layout().undrain(id, node->changes()));
     co_return answer;
 }
 
 Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request) {
-    cluster::LayoutKeeper& layout = node->cluster->keeper().layout();
+    cluster::LayoutController& layout = node->cluster->controller().layout();
     if (request.action == "stop") {
         CO_TRY(co_await layout.stop_optimizing(node->changes()));
         co_return Optimizing{.running = false};
@@ -173,10 +174,10 @@ Task<Result<NewProfile>> set_profile(ClusterCall* node, ProfileRequest request) 
     // With a profile without parity, `optimize` would remove the redundancy of all objects.
     const auto wanted = placement::parse_profile(request.profile);
     if (request.caller != nullptr && wanted && wanted->m == 0) {
-        co_return std::unexpected(needs_socket("a profile without parity"));
+        co_return std::unexpected(socket_only_error("a profile without parity"));
     }
-    CO_TRY_ASSIGN(auto set, co_await node->cluster->keeper().layout().set_profile(request.profile,
-                                                                                  node->changes()));
+    CO_TRY_ASSIGN(auto set, co_await node->cluster->controller().layout().set_profile(
+                                request.profile, node->changes()));
     const MemberRows& members = node->cluster->roster().nodes();
     co_return NewProfile{.info = described(members, set, usable_on(members, set)),
                          .chosen = request.profile != "auto"};
@@ -191,7 +192,7 @@ std::vector<Operation> layout_operations() {
                           "Cancel a drain")
             .logged_as("stopped draining the node {}"),
         declare_operation(
-            "Optimize", "POST /v1/cluster/optimize", kChanges | kCanLook, optimize,
+            "Optimize", "POST /v1/cluster/optimize", kChanges | kPollable, optimize,
             "Store older objects in the profile of new ones. `do`: start, look or stop")
             .logged_as("began to store older objects in the profile of new ones")
             .logged_in_mode("stop", "stopped storing older objects in the profile of new ones"),

@@ -13,7 +13,7 @@
 
 #include "admin/operation.h"
 #include "admin/ops/unsafe_objects.h"
-#include "reconcile/losses/file_feed.h"
+#include "reconcile/losses/file_transfer.h"
 
 namespace hamster::admin {
 
@@ -104,7 +104,7 @@ struct PutBackRequest {
 runtime::Task<Result<PutBackStep>> begin_put_back(RepairCall* node, PutBackRequest request);
 
 struct PieceRequest {
-    static constexpr std::size_t kMaxBodyBytes = reconcile::FileFeed::kPieceBytes + 1024;
+    static constexpr std::size_t kMaxBodyBytes = reconcile::FileTransfer::kPieceBytes + 1024;
     std::uint64_t session = 0;
     std::uint64_t offset = 0;
     std::string payload{};

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/schema/replication.h"
 #include "meta/view/feed_targets.h"
 #include "meta/view/links.h"
@@ -42,7 +42,7 @@ Result<std::vector<std::string>> lost_secrets(const meta::View& view,
               crypto::for_client_secret(provider.issuer(), provider.sign_in().client_id()),
               "single sign-on at " + provider.name());
     }
-    TRY_ASSIGN(const auto keys, view.lasting_credentials());
+    TRY_ASSIGN(const auto keys, view.long_term_credentials());
     for (const proto::Credential& key : keys) {
         check(key.sealed_secret(), crypto::for_credential(key.access_key_id(), key.user_id()),
               "the key " + key.access_key_id());

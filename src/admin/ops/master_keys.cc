@@ -25,7 +25,7 @@ using LockedElsewhere = std::map<std::pair<std::string, std::uint32_t>, std::str
 // As far as the leader can tell.
 Task<LockedElsewhere> locked_elsewhere(cluster::Cluster* cluster) {
     LockedElsewhere out;
-    const auto status = co_await cluster->keeper().status();
+    const auto status = co_await cluster->controller().status();
     const proto::Node* const self = cluster->self();
     if (!status || self == nullptr) co_return out;
     for (const auto& member : status->members()) {
@@ -39,7 +39,7 @@ Task<LockedElsewhere> locked_elsewhere(cluster::Cluster* cluster) {
     co_return out;
 }
 
-MasterKeyInfo master_key_info(const proto::MasterKey& key, const keys::KeySurvey& here,
+MasterKeyInfo master_key_info(const proto::MasterKey& key, const keys::KeyStatus& here,
                               const LockedElsewhere& elsewhere) {
     const auto& newest = *key.versions().rbegin();
     MasterKeyInfo out{.name = key.name(),
@@ -66,7 +66,7 @@ MasterKeyInfo master_key_info(const proto::MasterKey& key, const keys::KeySurvey
 Result<MasterKeyList> master_keys_in(const meta::View& view, const keys::KeyRing& ring,
                                      const LockedElsewhere& elsewhere) {
     TRY_ASSIGN(const auto all, view.master_keys());
-    TRY_ASSIGN(const keys::KeySurvey here, ring.survey(view));
+    TRY_ASSIGN(const keys::KeyStatus here, ring.survey(view));
     MasterKeyList out;
     for (const proto::MasterKey& key : all) {
         if (!key.versions().empty()) out.keys.push_back(master_key_info(key, here, elsewhere));
@@ -77,7 +77,7 @@ Result<MasterKeyList> master_keys_in(const meta::View& view, const keys::KeyRing
 // Nodes that are down are not checked: they report the keys that they lack when they return.
 Task<Result<void>> judge_nodes(cluster::Cluster* cluster, const keys::KeyRing* ring) {
     if (ring->wrapper() == nullptr) co_return Result<void>{};
-    CO_TRY_ASSIGN(const proto::ClusterStatus status, co_await cluster->keeper().status());
+    CO_TRY_ASSIGN(const proto::ClusterStatus status, co_await cluster->controller().status());
     for (const auto& member : status.members()) {
         if (!member.is_reachable()) continue;
         if (member.health().key_wrapper() != ring->wrapper()->name()) {
@@ -173,7 +173,7 @@ Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyRequest request
 std::vector<Operation> master_keys_operations() {
     return {
         declare_operation("ListMasterKeys", "GET /v1/master-keys",
-                          kReads | kAfterStart | kLongAnswer, list_master_keys,
+                          kReads | kAfterStart | kLongResponse, list_master_keys,
                           "List the master keys, and how much they encrypt"),
         declare_operation("CreateMasterKey", "POST /v1/master-keys/create", kChanges | kAfterStart,
                           create_master_key, "Make a key with which clients can encrypt objects")

@@ -13,7 +13,7 @@
 #include "base/encoding.h"
 #include "cluster/cluster.h"
 #include "cluster/membership/level_policy.h"
-#include "iam/giving.h"
+#include "iam/privilege_escalation.h"
 
 namespace hamster::admin {
 
@@ -58,7 +58,8 @@ Releases releases_in(const cluster::Cluster& cluster, const proto::ClusterStatus
 }
 
 Task<Result<JoinToken>> create_join_token(ClusterCall* node, TokenRequest request) {
-    const auto allowed = iam::check_has_no_limits(node->metadata->here(), node->entrance->caller());
+    const auto allowed =
+        iam::check_has_no_limits(node->metadata->here(), node->request_endpoint->caller());
     if (!allowed) co_return std::unexpected(allowed.error().as_error());
     cluster::Cluster& cluster = *node->cluster;
     CO_TRY_ASSIGN(auto minted, co_await cluster.join_server().mint(
@@ -84,12 +85,12 @@ Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) 
         CO_TRY_ASSIGN(const base::NodeId id, found);
         asked.set_node_id(std::string(id.view()));
     }
-    CO_TRY_ASSIGN(auto judged, co_await node->cluster->keeper().can_stop(std::move(asked)));
+    CO_TRY_ASSIGN(auto judged, co_await node->cluster->controller().can_stop(std::move(asked)));
     StopVerdict answer{.can_stop = judged.yes(), .reason = judged.reason()};
     answer.not_checked = judged.not_checked();
     answer.nodes.assign(judged.nodes().begin(), judged.nodes().end());
     std::ranges::sort(answer.nodes);
-    const auto status = co_await node->cluster->keeper().status();
+    const auto status = co_await node->cluster->controller().status();
     if (status) answer.upgrade = releases_in(*node->cluster, *status);
     co_return answer;
 }
@@ -99,7 +100,7 @@ Task<Result<NewLeader>> transfer_leadership(ClusterCall* node, NodeRequest reque
     if (!request.node.empty()) {
         CO_TRY_ASSIGN(id, co_await find_member(node, request.node));
     }
-    CO_TRY_ASSIGN(auto moved, co_await node->cluster->keeper().transfer(id));
+    CO_TRY_ASSIGN(auto moved, co_await node->cluster->controller().transfer(id));
     co_return NewLeader{node->cluster->roster().name_of(moved)};
 }
 
@@ -107,10 +108,10 @@ Task<Result<Removal>> remove_node(ClusterCall* node, RemoveRequest request) {
     CO_TRY_ASSIGN(const base::NodeId id, co_await find_member(node, request.node));
     const std::string name = node->cluster->roster().name_of(id);
     if (!request.lost) {
-        CO_TRY(co_await node->cluster->keeper().remove(id, node->changes()));
+        CO_TRY(co_await node->cluster->controller().remove(id, node->changes()));
         co_return Removal{.empty = EmptyNodeRemoval{.removed = name, .node_id = id.hex()}};
     }
-    CO_TRY_ASSIGN(const cluster::NodeLoss loss, co_await node->cluster->keeper().remove_lost(
+    CO_TRY_ASSIGN(const cluster::NodeLoss loss, co_await node->cluster->controller().remove_lost(
                                                     id, request.agreed, node->changes()));
     LostNodeRemoval lost{.node = name, .node_id = id.hex()};
     if (loss.is_removed) {

@@ -55,7 +55,7 @@ runtime::Task<Result<Answer>> plan_and_commit(
 // The same for a plan that only reads. Unlike read_on_pool(), it does not run at background
 // priority, because such a look-up precedes the revocation of rights.
 template <class Answer>
-runtime::Task<Result<Answer>> plan_to_read(
+runtime::Task<Result<Answer>> read_on_pool_urgently(
     Call* node, std::function<iam::Outcome<Answer>(const meta::View&)> read) {
     return plan_and_commit<Answer>(
         node, nullptr,

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "admin/declare.h"
-#include "admin/metrics/recorder.h"
+#include "admin/metrics/metrics_recorder.h"
 #include "admin/metrics/totals.h"
-#include "admin/ops/ask_members.h"
+#include "admin/ops/query_members.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
 
@@ -21,10 +21,10 @@ namespace {
 constexpr std::size_t kMaxNameParts = 64;
 
 template <class Reply>
-std::vector<FromNode<Reply>> parsed_replies(const std::vector<FromNode<std::string>>& answers) {
-    std::vector<FromNode<Reply>> all;
+std::vector<NodeReply<Reply>> parsed_replies(const std::vector<NodeReply<std::string>>& answers) {
+    std::vector<NodeReply<Reply>> all;
     all.reserve(answers.size());
-    for (const FromNode<std::string>& answer : answers) {
+    for (const NodeReply<std::string>& answer : answers) {
         all.push_back({answer.name, answer.silent, {}});
         if (all.back().reply.ParseFromString(answer.reply)) continue;
         all.back() = {answer.name, "its answer cannot be read", {}};
@@ -40,11 +40,11 @@ Task<Result<ClusterMetrics>> get_metrics(MetricsCall* node, MetricsRequest reque
     }
     proto::MetricsRequest asked;
     for (const std::string& name : request.names) asked.add_names(name);
-    const MembersQuestion question{cluster::kMetrics, "0.8.0", asked.SerializeAsString(),
-                                   request.node};
+    const MembersQuery question{cluster::kMetrics, "0.8.0", asked.SerializeAsString(),
+                                request.node};
     CO_TRY_ASSIGN(
         auto answers,
-        co_await ask_members(node, question, node->recorder->answer_metrics(question.payload)));
+        co_await query_members(node, question, node->recorder->serve_metrics(question.payload)));
     auto merge = [sent = std::move(answers)] {
         return merge_metrics(parsed_replies<proto::MetricsReply>(sent));
     };
@@ -61,11 +61,11 @@ Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node, HistoryReque
     }
     proto::HistoryRequest asked;
     asked.set_span_s(static_cast<std::uint32_t>(request.seconds));
-    const MembersQuestion question{cluster::kHistory, "0.8.0", asked.SerializeAsString(),
-                                   request.node};
+    const MembersQuery question{cluster::kHistory, "0.8.0", asked.SerializeAsString(),
+                                request.node};
     CO_TRY_ASSIGN(
         auto answers,
-        co_await ask_members(node, question, node->recorder->answer_history(question.payload)));
+        co_await query_members(node, question, node->recorder->serve_history(question.payload)));
     auto merge = [sent = std::move(answers), span = std::chrono::seconds(asked.span_s())] {
         return merge_histories(parsed_replies<proto::HistoryReply>(sent), span);
     };
@@ -77,10 +77,10 @@ Task<Result<MetricsHistory>> get_metrics_history(MetricsCall* node, HistoryReque
 
 std::vector<Operation> metrics_operations() {
     return {
-        declare_operation("GetMetrics", "POST /v1/metrics", kReads | kAfterStart | kLongAnswer,
+        declare_operation("GetMetrics", "POST /v1/metrics", kReads | kAfterStart | kLongResponse,
                           get_metrics, "Show the metrics of all nodes"),
         declare_operation("GetMetricsHistory", "POST /v1/metrics/history",
-                          kReads | kAfterStart | kLongAnswer, get_metrics_history,
+                          kReads | kAfterStart | kLongResponse, get_metrics_history,
                           "Show the main series of up to a day")
             .needs("admin:GetMetrics"),
     };

@@ -1,6 +1,6 @@
 // The admin operations that return the current metrics of the whole cluster, and their history over
 // the last day. The node that receives the request queries all members in parallel
-// (admin/ops/ask_members.h) and needs no leader. A member that does not reply in time is named in
+// (admin/ops/query_members.h) and needs no leader. A member that does not reply in time is named in
 // the response, and is missing from the totals.
 #pragma once
 

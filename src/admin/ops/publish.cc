@@ -231,13 +231,13 @@ Result<Plan> allowed_plan(const Call& node, const meta::View& view, const Publis
     if (request.action != "on" && (request.index || request.error_document || request.single_page))
         return fail(Code::kInvalid, "documents can be chosen only when a bucket is published");
     TRY_ASSIGN(const Bucket bucket, load(view, request.bucket));
-    TRY(node.entrance->admit_to_bucket(view, bucket.row, "s3:GetBucketWebsite"));
-    TRY(node.entrance->admit_to_bucket(view, bucket.row, "s3:GetBucketPolicy"));
+    TRY(node.request_endpoint->authorize_for_bucket(view, bucket.row, "s3:GetBucketWebsite"));
+    TRY(node.request_endpoint->authorize_for_bucket(view, bucket.row, "s3:GetBucketPolicy"));
     Plan plan{bucket};
     if (request.action == "look") return plan;
     TRY(request.action == "on" ? plan_on(view, request, &plan) : plan_off(&plan));
     for (const Step& step : plan.steps) {
-        TRY(node.entrance->admit_to_bucket(view, bucket.row, step.permission));
+        TRY(node.request_endpoint->authorize_for_bucket(view, bucket.row, step.permission));
     }
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     const std::string why(meta::why_read_only(site));
@@ -327,7 +327,7 @@ runtime::Task<Result<Publication>> publish_bucket(Call* node, PublishRequest req
 std::vector<Operation> publish_operations() {
     return {
         declare_operation(
-            "Publish", "POST /v1/publish", kChanges | kCanLook | kAfterStart, publish_bucket,
+            "Publish", "POST /v1/publish", kChanges | kPollable | kAfterStart, publish_bucket,
             "Make a bucket a public website, with your rights in S3. `do`: on, off or look")
             .logged_as("published the bucket {} as a website")
             .logged_in_mode("off", "stopped publishing the bucket {}"),

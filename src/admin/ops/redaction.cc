@@ -16,7 +16,7 @@ constexpr AlarmId kQuotingAlarms[] = {AlarmId::kAuditStreamFailing, AlarmId::kTa
                                       AlarmId::kReplicationFailing, AlarmId::kSiteUnreachable};
 
 void leave_out(std::string* text) {
-    if (!text->empty()) *text = base::kLeftOut;
+    if (!text->empty()) *text = base::kRedacted;
 }
 
 // Where the name of such an alarm ends in the text; npos: there is none.
@@ -106,7 +106,7 @@ void redact_texts(boost::json::value* json) {
         replace_after(&text, "listing row ", only_kind_of_row);
         const std::size_t quote =
             std::min(end_of_quoting_alarm(text, " begins: "), start_of_program_output(text));
-        if (quote != std::string::npos) text.replace(quote, text.size(), base::kLeftOut);
+        if (quote != std::string::npos) text.replace(quote, text.size(), base::kRedacted);
         *json = text;
     }
 }

@@ -7,7 +7,7 @@
 
 #include "admin/backend.h"
 #include "admin/declare.h"
-#include "admin/ops/ask_members.h"
+#include "admin/ops/query_members.h"
 #include "admin/ops/redaction.h"
 #include "base/encoding.h"
 #include "base/node_names.h"
@@ -34,16 +34,15 @@ Task<bool> gather_part(BugReport* report, std::optional<Part> BugReport::* place
     co_return false;
 }
 
-Task<bool> gather_nodes(WholeCall* node, std::vector<FromNode<std::string>>* answers) {
-    MembersQuestion question{
-        .method = cluster::kReport, .since = "0.13.0", .within = kReportWithin};
-    auto asked = co_await ask_members(node, std::move(question), answer_report(node->whole));
+Task<bool> gather_nodes(WholeNodeCall* node, std::vector<NodeReply<std::string>>* answers) {
+    MembersQuery question{.method = cluster::kReport, .since = "0.13.0", .within = kReportWithin};
+    auto asked = co_await query_members(node, std::move(question), serve_report(node->whole));
     if (asked) *answers = std::move(*asked);
     co_return asked.has_value();
 }
 
-void add_node_reports(const std::vector<FromNode<std::string>>& answers, BugReport* report) {
-    for (const FromNode<std::string>& answer : answers) {
+void add_node_reports(const std::vector<NodeReply<std::string>>& answers, BugReport* report) {
+    for (const NodeReply<std::string>& answer : answers) {
         auto [name, silent, reply] = json_reply<NodeReport>(answer);
         if (!silent.empty()) {
             report->missing.push_back(fmt::format("node {}: {}", name, silent));
@@ -56,11 +55,11 @@ void add_node_reports(const std::vector<FromNode<std::string>>& answers, BugRepo
 
 }  // namespace
 
-Task<Result<std::string>> answer_report(Backend* node) {
+Task<Result<std::string>> serve_report(Backend* node) {
     NodeReport own{node->facts.name, node->facts.release, node->facts.system, node->facts.settings};
     for (jobs::Status job : node->runner->list()) {
         if (base::may_name_objects(job.room) && !job.last_error.empty())
-            job.last_error = base::kLeftOut;
+            job.last_error = base::kRedacted;
         own.jobs.push_back(job_status(job, own.name));
     }
     if (node->has_started()) {
@@ -71,10 +70,10 @@ Task<Result<std::string>> answer_report(Backend* node) {
     co_return boost::json::serialize(to_json(std::move(own)));
 }
 
-Task<Result<BugReport>> get_report(WholeCall* node, Nothing /*request*/) {
+Task<Result<BugReport>> get_report(WholeNodeCall* node, Nothing /*request*/) {
     BugReport report{.time = base::iso8601(node->metadata->clocks_now())};
     MetricsCall metrics(node->whole);
-    std::vector<FromNode<std::string>> answers;
+    std::vector<NodeReply<std::string>> answers;
     std::vector<Task<bool>> parts;
     parts.push_back(gather_part(&report, &BugReport::status, "the status", get_status(node, {})));
     parts.push_back(gather_part(&report, &BugReport::settings, "the settings of the cluster",
@@ -96,7 +95,7 @@ Task<Result<BugReport>> get_report(WholeCall* node, Nothing /*request*/) {
 
 std::vector<Operation> report_operations() {
     return {
-        declare_operation("GetReport", "GET /v1/report", kReads | kAfterStart | kLongAnswer,
+        declare_operation("GetReport", "GET /v1/report", kReads | kAfterStart | kLongResponse,
                           get_report, "Gather what a bug report needs from all nodes"),
     };
 }

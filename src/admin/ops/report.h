@@ -54,10 +54,10 @@ struct BugReport {
                 {"history", &history, "The past values of the main series."}};
     }
 };
-runtime::Task<Result<BugReport>> get_report(WholeCall* node, Nothing request);
+runtime::Task<Result<BugReport>> get_report(WholeNodeCall* node, Nothing request);
 
 // Serves the RPC cluster::kReport, with which another node collects this node's part.
-runtime::Task<Result<std::string>> answer_report(Backend* node);
+runtime::Task<Result<std::string>> serve_report(Backend* node);
 
 std::vector<Operation> report_operations();
 

@@ -33,7 +33,7 @@ Task<Result<RotationProgress>> get_rotation(ClusterCall* node, Nothing /*request
     RotationProgress answer{.what = rotation->what() == proto::Rotation::CA ? "ca" : "secret",
                             .in_use = rotation->is_in_use(),
                             .resealed = rotation->resealed()};
-    const auto status = co_await node->cluster->keeper().status();
+    const auto status = co_await node->cluster->controller().status();
     if (status) {  // else it goes on when there is a leader
         const auto& waits = status->rotation().waits_for();
         answer.waits_for.assign(waits.begin(), waits.end());

@@ -131,7 +131,7 @@ Task<Result<Settings>> get_settings(Call* node, Nothing /*request*/) {
 Task<Result<Settings>> set_setting(Call* node, SettingRequest request) {
     // The limit shortens the locks that new versions get from the default of their bucket.
     if (request.caller != nullptr && request.name == kRetentionSetting) {
-        co_return std::unexpected(needs_socket("the setting max-retention"));
+        co_return std::unexpected(socket_only_error("the setting max-retention"));
     }
     if (request.name == kRetentionSetting && !request.agreed) {
         CO_TRY(co_await check_defaults_fit(node, request.value));

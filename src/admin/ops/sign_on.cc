@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "iam/token_rules.h"
 #include "meta/schema/level.h"
 

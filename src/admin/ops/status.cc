@@ -2,15 +2,15 @@
 
 #include <utility>
 
-#include "admin/alarms/alarm_watch.h"
+#include "admin/alarms/alarm_monitor.h"
 #include "admin/alarms/assessment.h"
 #include "admin/alarms/own_health.h"
 #include "admin/backend.h"
 #include "admin/declare.h"
 #include "admin/identities.h"
-#include "admin/ops/copies.h"
-#include "admin/ops/history.h"
 #include "admin/ops/lost_secrets.h"
+#include "admin/ops/second_history.h"
+#include "admin/ops/store_copies.h"
 #include "admin/ops/wire_text.h"
 #include "base/node_names.h"
 #include "iam/open_roles.h"
@@ -213,7 +213,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         TRY_ASSIGN(SiteStatus site, site_status(view, metrics, now_ms));
         if (site.role != "alone") status.site = std::move(site);
         TRY_ASSIGN(status.links, worst_links(view, now_ms));
-        TRY_ASSIGN(status.running_import, glance_at_import(view));
+        TRY_ASSIGN(status.running_import, running_import_summary(view));
         TRY_ASSIGN(status.failed_import, recently_failed_import(view, now_ms));
         return {};
     };
@@ -234,7 +234,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
     co_return status;
 }
 
-Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
+Task<Result<Status>> get_status(WholeNodeCall* call, Nothing /*request*/) {
     Backend* const node = call->whole;
     // First what may take seconds, so that the rest is fresh.
     ClusterStatus cluster = co_await cluster_status(call);
@@ -250,7 +250,7 @@ Task<Result<Status>> get_status(WholeCall* call, Nothing /*request*/) {
     }
     CO_TRY_ASSIGN(auto here, co_await node_status(node));
     if (cluster.view) note_lone_promoted_site(node->metadata->here(), &cluster.view->notes);
-    Assessment assessment = assess(here, node->alarms->look_at_self(), cluster, own_notes(*node));
+    Assessment assessment = assess(here, node->alarms->own_status(), cluster, own_notes(*node));
     co_return Status{.here = std::move(here),
                      .cluster = std::move(cluster),
                      .assessment = std::move(assessment)};

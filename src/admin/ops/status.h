@@ -71,7 +71,7 @@ struct NearlyFullQuota {
 };
 
 // Present if the node runs from a copy of a data directory, until the operator confirms the move
-// (admin/ops/copies.h).
+// (admin/ops/store_copies.h).
 struct CopyStatus {
     bool isolated = false;
     std::vector<std::string> held_back{};  // what it would send, for people
@@ -93,7 +93,7 @@ struct SecondSender {
     }
 };
 
-// A diverged copy of the metadata that a member has found (admin/ops/history.h).
+// A diverged copy of the metadata that a member has found (admin/ops/second_history.h).
 struct HistoryNotice {
     std::string node{};
     std::string path{};
@@ -247,7 +247,7 @@ struct Status {
                 {"cluster", &cluster, "The members and the layout, as the leader sees them."}};
     }
 };
-runtime::Task<Result<Status>> get_status(WholeCall* call, Nothing request);
+runtime::Task<Result<Status>> get_status(WholeNodeCall* call, Nothing request);
 
 struct Scrub {
     std::uint64_t scrub_passes = 0;  // the value that the status will show when this scrub is over

@@ -87,7 +87,7 @@ Result<std::string> usage_state(const meta::View& view) {
 template <class Id>
 Result<UsageRow> usage_row(const meta::View& view, const Id& id, const proto::Usage& usage) {
     UsageRow row{.objects = usage.objects(),
-                 .versions = meta::stock_of(usage).objects,
+                 .versions = meta::amount_of(usage).objects,
                  .delete_markers = usage.markers(),
                  .uploads = usage.uploads(),
                  .bytes = usage.bytes(),
@@ -163,7 +163,7 @@ Result<UsagePage> owner_usage_page(const meta::View& view, const UsageRequest& r
     return page;
 }
 
-QuotaInfo quota_info(QuotaHolder holder, const Quota& quota, const meta::Stock& used) {
+QuotaInfo quota_info(QuotaHolder holder, const Quota& quota, const meta::UsageAmount& used) {
     return {std::move(holder.of), std::move(holder.name), limits_of(quota), used.bytes,
             used.objects};
 }
@@ -212,12 +212,12 @@ Result<QuotaInfo> quota_now(const meta::View& view, QuotaHolder holder,
     if (const auto bucket = base::BucketId::from_bytes(command.bucket_id())) {
         TRY_ASSIGN(const proto::BucketCounters counters, view.counters(*bucket));
         TRY_ASSIGN(const Quota quota, meta::quota_of(view, *bucket));
-        return quota_info(std::move(holder), quota, meta::stock_of(meta::usage_of(counters)));
+        return quota_info(std::move(holder), quota, meta::amount_of(meta::usage_of(counters)));
     }
     const auto user = base::UserId::from_bytes(command.user_id()).value_or(base::UserId{});
     TRY_ASSIGN(const proto::Usage usage, meta::usage_of_owner(view, user));
     TRY_ASSIGN(const Quota quota, meta::quota_of(view, user));
-    return quota_info(std::move(holder), quota, meta::stock_of(usage));
+    return quota_info(std::move(holder), quota, meta::amount_of(usage));
 }
 
 }  // namespace
@@ -272,13 +272,13 @@ Task<Result<QuotaInfo>> clear_quota(Call* node, QuotaHolder request) {
 
 std::vector<Operation> usage_operations() {
     return {
-        declare_operation("ListBucketUsage", "POST /v1/usage/buckets", kReads | kLongAnswer,
+        declare_operation("ListBucketUsage", "POST /v1/usage/buckets", kReads | kLongResponse,
                           list_bucket_usage, "List what each bucket holds")
             .needs("admin:ListUsage"),
-        declare_operation("ListOwnerUsage", "POST /v1/usage/owners", kReads | kLongAnswer,
+        declare_operation("ListOwnerUsage", "POST /v1/usage/owners", kReads | kLongResponse,
                           list_owner_usage, "List what each owner holds")
             .needs("admin:ListUsage"),
-        declare_operation("ListQuotas", "POST /v1/quotas", kReads | kLongAnswer, list_quotas,
+        declare_operation("ListQuotas", "POST /v1/quotas", kReads | kLongResponse, list_quotas,
                           "List the quotas, and how much of each is used"),
         declare_operation("SetQuota", "POST /v1/quotas/set", kChanges, set_quota,
                           "Set or remove limits. `of`: bucket or user")

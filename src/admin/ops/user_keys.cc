@@ -24,7 +24,7 @@ iam::Outcome<UserKeyList> list_of(const meta::View& view, const std::vector<prot
                                   const std::vector<proto::Credential>& keys) {
     std::map<std::string, std::string> names;
     for (const proto::User& user : users) names[user.user_id()] = user.name();
-    TRY_ASSIGN(const meta::UseRecord record, meta::use_record(view));
+    TRY_ASSIGN(const meta::KeyUseTracking record, meta::key_use_tracking(view));
     UserKeyList list;
     for (const proto::Credential& key : keys) {
         if (!names.contains(key.user_id())) continue;
@@ -53,7 +53,7 @@ iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysReq
         TRY_ASSIGN(users, view.users());
     }
     TRY_ASSIGN(const auto keys, request.made_by ? iam::keys_made_by(view, {*request.made_by})
-                                                : view.lasting_credentials());
+                                                : view.long_term_credentials());
     // A mistyped id must not look like a key from which no others were made.
     if (request.made_by && keys.empty()) {
         TRY_ASSIGN(const auto maker, view.credential(*request.made_by));
@@ -68,7 +68,7 @@ iam::Outcome<UserKeyList> user_keys_in(const meta::View& view, const UserKeysReq
 
 }  // namespace
 
-KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& record) {
+KeyUseInfo use_of_key(const proto::Credential& key, const meta::KeyUseTracking& record) {
     KeyUseInfo use{.last = date_of_key(key.use().last_ms()),
                    .none_since = date_of_key(record.unused_since_ms(key)),
                    .never = record.was_never_used(key)};
@@ -77,7 +77,7 @@ KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& recor
 }
 
 runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest request) {
-    return plan_to_read<UserKeyList>(
+    return read_on_pool_urgently<UserKeyList>(
         node, [request](const meta::View& view) { return user_keys_in(view, request); });
 }
 
@@ -88,7 +88,7 @@ runtime::Task<Result<std::vector<UserKey>>> keys_made_by(Call* node, std::set<st
         TRY_ASSIGN(const auto users, view.users());
         return list_of(view, users, keys);
     };
-    CO_TRY_ASSIGN(auto list, co_await plan_to_read<UserKeyList>(node, read));
+    CO_TRY_ASSIGN(auto list, co_await read_on_pool_urgently<UserKeyList>(node, read));
     co_return std::move(list.keys);
 }
 
@@ -104,7 +104,7 @@ runtime::Task<Result<Nothing>> rename_key(Call* node, KeyRenaming request) {
 
 std::vector<Operation> user_keys_operations() {
     return {
-        declare_operation("ListKeys", "POST /v1/keys", kReads | kLongAnswer, list_user_keys,
+        declare_operation("ListKeys", "POST /v1/keys", kReads | kLongResponse, list_user_keys,
                           "List keys, with their names and when they were last used")
             .needs("admin:ListUsers"),
         declare_operation("RenameKey", "POST /v1/keys/rename", kChanges, rename_key,

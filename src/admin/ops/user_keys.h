@@ -1,6 +1,7 @@
 // The admin operations that list the long-term access keys of users and rename them. A listing
-// shows each key's name, its last use (admin/key_uses.h) and the key with which it was created, so
-// that an operator can tell which keys are still needed. users.h creates and revokes keys.
+// shows each key's name, its last use (admin/key_use_tracker.h) and the key with which it was
+// created, so that an operator can tell which keys are still needed. users.h creates and revokes
+// keys.
 #pragma once
 
 #include <optional>
@@ -29,7 +30,7 @@ struct KeyUseInfo {
                  "It has not been used since it was made. False if that is not known."}};
     }
 };
-KeyUseInfo use_of_key(const proto::Credential& key, const meta::UseRecord& record);
+KeyUseInfo use_of_key(const proto::Credential& key, const meta::KeyUseTracking& record);
 
 struct UserKey {
     std::string access_key_id{};

@@ -40,7 +40,7 @@ UserInfo user_info(const proto::User& user, const std::vector<const proto::Crede
 // Not for a loop.
 iam::Outcome<UserList> users_in(const meta::View& view) {
     TRY_ASSIGN(auto users, view.users());
-    TRY_ASSIGN(const auto keys, view.lasting_credentials());
+    TRY_ASSIGN(const auto keys, view.long_term_credentials());
     std::map<std::string_view, std::vector<const proto::Credential*>> by_user;
     for (const proto::Credential& key : keys) by_user[key.user_id()].push_back(&key);
     std::ranges::sort(users, {}, &proto::User::name);
@@ -83,7 +83,7 @@ Task<Result<Nothing>> set_user_disabled(UsersCall* node, UserRequest request, bo
     };
     CO_TRY_ASSIGN(auto resumed_ms,
                   co_await plan_and_commit<std::uint64_t>(node, request.caller, plan));
-    co_await iam::outwait_stop(&node->control->clock, resumed_ms);
+    co_await iam::wait_until_after_stop(&node->control->clock, resumed_ms);
     co_return Nothing{};
 }
 
@@ -129,20 +129,20 @@ iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, boo
 }
 
 Task<Result<UserList>> list_users(UsersCall* node, Nothing /*request*/) {
-    return plan_to_read<UserList>(node, users_in);
+    return read_on_pool_urgently<UserList>(node, users_in);
 }
 
 Task<Result<NewKeyPair>> create_user(UsersCall* node, UserRequest request) {
-    CO_TRY_ASSIGN(auto warning, co_await clear_user_name(node, request.name, request.caller));
-    const Giver giver{request.caller, &node->control->pool, node->changes()};
-    CO_TRY_ASSIGN(auto pair, co_await node->identities->create_user(request.name, giver));
+    CO_TRY_ASSIGN(auto warning, co_await prepare_user_name(node, request.name, request.caller));
+    const Requester requester{request.caller, &node->control->pool, node->changes()};
+    CO_TRY_ASSIGN(auto pair, co_await node->identities->create_user(request.name, requester));
     co_return NewKeyPair{request.name, pair.access_key_id, pair.secret_access_key, warning};
 }
 
 Task<Result<EndedKeys>> disable_user(UsersCall* node, UserRequest request) {
     CO_TRY(co_await set_user_disabled(node, request, true));
     const auto read = [&request](const meta::View& view) { return key_ids_of(view, request.name); };
-    CO_TRY_ASSIGN(auto ids, co_await plan_to_read<std::set<std::string>>(node, read));
+    CO_TRY_ASSIGN(auto ids, co_await read_on_pool_urgently<std::set<std::string>>(node, read));
     co_return co_await left_by(node, std::move(ids));
 }
 
@@ -167,9 +167,9 @@ Task<Result<EndedKeys>> delete_user(UsersCall* node, UserRequest request) {
 Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request) {
     CO_TRY_ASSIGN(KeyLimits limits, limits_of(request.expires, request.policy));
     limits.name = request.key_name.value_or("");
-    const Giver giver{request.caller, &node->control->pool, node->changes()};
-    CO_TRY_ASSIGN(auto pair,
-                  co_await node->identities->create_key(request.name, std::move(limits), giver));
+    const Requester requester{request.caller, &node->control->pool, node->changes()};
+    CO_TRY_ASSIGN(auto pair, co_await node->identities->create_key(request.name, std::move(limits),
+                                                                   requester));
     co_return NewKeyPair{request.name, pair.access_key_id, pair.secret_access_key};
 }
 
@@ -178,15 +178,15 @@ Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request)
 }
 
 Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest request) {
-    const Giver giver{.through = node->changes()};
-    CO_TRY(co_await node->identities->revoke_key(request.access_key_id, giver));
+    const Requester requester{.through = node->changes()};
+    CO_TRY(co_await node->identities->revoke_key(request.access_key_id, requester));
     std::set<std::string> ended{std::move(request.access_key_id)};
     co_return co_await left_by(node, std::move(ended));
 }
 
 Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest request) {
-    const Giver giver{.through = node->changes()};
-    const auto first = co_await node->identities->revoke_key(request.access_key_id, giver);
+    const Requester requester{.through = node->changes()};
+    const auto first = co_await node->identities->revoke_key(request.access_key_id, requester);
     if (!first) {
         CO_TRY_ASSIGN(const auto earlier,
                       meta::deleted_keys(node->metadata->here(), request.access_key_id));
@@ -201,7 +201,8 @@ Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest requ
         CO_TRY_ASSIGN(const auto made, co_await keys_made_by(node, makers));
         if (made.empty()) co_return EndedKeys{.deleted_made_keys = as_made_keys(deleted)};
         for (const UserKey& key : made) {
-            const auto revoked = co_await node->identities->revoke_key(key.access_key_id, giver);
+            const auto revoked =
+                co_await node->identities->revoke_key(key.access_key_id, requester);
             if (revoked) deleted.push_back(key);
             if (!revoked && revoked.error().code != Code::kNotFound)
                 co_return std::unexpected(revoked.error());
@@ -213,7 +214,7 @@ Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest requ
 
 std::vector<Operation> users_operations() {
     return {
-        declare_operation("ListUsers", "GET /v1/users", kReads | kLongAnswer, list_users,
+        declare_operation("ListUsers", "GET /v1/users", kReads | kLongResponse, list_users,
                           "List users and their keys"),
         declare_operation("CreateUser", "POST /v1/users/create", kChanges, create_user,
                           "Make a user with a key pair")

@@ -36,7 +36,7 @@ TEST(OperationWords, ComeWithTheArgumentsOfTheRequest) {
                 field.type->kind == Type::Kind::kOptional ? field.type->element : field.type;
             if (type->kind != Type::Kind::kText || (field.rules & kDocument) != 0) continue;
             const boost::json::object request{{field.name, "https://ada:pw@example.com/path"}};
-            const Change change(operation, boost::json::serialize(request), std::nullopt);
+            const AuditedChange change(operation, boost::json::serialize(request), std::nullopt);
             const std::string details = change.caller().details();
             const bool is_secret = (field.rules & kSecret) != 0;
             EXPECT_EQ(details.contains("example.com"), !is_secret || (field.rules & kUrl) != 0)

@@ -8,7 +8,7 @@
 #include <span>
 
 #include "admin/wording/operation_words.h"
-#include "base/csv_text.h"
+#include "base/csv_field.h"
 #include "base/encoding.h"
 #include "base/units.h"
 #include "feed/record_filter.h"
@@ -405,8 +405,8 @@ std::string record_csv(const boost::json::object& record) {
     for (const std::string_view column : kRecordColumns) {
         const boost::json::value* const value = record.if_contains(column);
         cells.push_back(value == nullptr     ? ""
-                        : value->is_string() ? base::csv_text(value->get_string())
-                                             : base::csv_text(boost::json::serialize(*value)));
+                        : value->is_string() ? base::csv_field(value->get_string())
+                                             : base::csv_field(boost::json::serialize(*value)));
     }
     return fmt::format("{}\r\n", fmt::join(cells, ","));
 }

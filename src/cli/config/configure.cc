@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/text.h"
 #include "cli/config/names.h"
 
@@ -35,10 +35,10 @@ bool has_default_file(const Terminal& terminal) {
 }
 
 // The value of a flag, else that of its variable.
-std::optional<Found> named_by_command(const Args& args, std::string_view flag,
-                                      const Sources& sources) {
+std::optional<FoundSetting> named_by_command(const Args& args, std::string_view flag,
+                                             const Sources& sources) {
     if (!args.was_given(flag)) return sources.in_variable(variable_of(flag));
-    return Found{args.at(flag), fmt::format("-{}", flag), {}};
+    return FoundSetting{args.at(flag), fmt::format("-{}", flag), {}};
 }
 
 // NONE too, unless there is such a file.
@@ -70,7 +70,7 @@ Result<Sources> sources_of(const Args& args, const Terminal& terminal) {
 }
 
 // The files of the services `hamster` and `hamster@NAME` need not say where their data is.
-std::optional<Found> data_dir_of_service(const Sources& sources, const Terminal& terminal) {
+std::optional<FoundSetting> data_dir_of_service(const Sources& sources, const Terminal& terminal) {
     const fs::path file = sources.path();
     if (file.extension() != ".conf" || terminal.default_config.empty()) return std::nullopt;
     std::error_code ignored;
@@ -79,27 +79,28 @@ std::optional<Found> data_dir_of_service(const Sources& sources, const Terminal&
         return std::nullopt;
     }
     const std::string name = file.filename() == usual.filename() ? "" : "-" + file.stem().string();
-    return Found{kServiceDataDir + name, kDataDirVariable, "the name of " + sources.path()};
+    return FoundSetting{kServiceDataDir + name, kDataDirVariable, "the name of " + sources.path()};
 }
 
 // Never empty.
-Result<std::optional<Found>> whole_secret(const Sources& sources, const std::string& variable) {
-    TRY_ASSIGN(std::optional<Found> found, sources.read_secret(variable));
+Result<std::optional<FoundSetting>> whole_secret(const Sources& sources,
+                                                 const std::string& variable) {
+    TRY_ASSIGN(std::optional<FoundSetting> found, sources.read_secret(variable));
     if (!found) return found;
-    found->value = std::string(base::without_blanks(found->value));
+    found->value = std::string(base::trim_whitespace(found->value));
     if (!found->value.empty()) return found;
     return fail(Code::kInvalid, found->source() + ": the file that it names is empty");
 }
 
 Result<void> take_setting(const SettingName& setting, Args* args, Terminal* terminal) {
     const Flag& flag = *setting.flag;
-    std::optional<Found> found = args->sources->find(setting.variable);
+    std::optional<FoundSetting> found = args->sources->find(setting.variable);
     if (flag.is_flag_only && found) return fail(only_as_flag(flag), found->source());
-    if (args->was_said(flag.name)) return {};
+    if (args->was_set(flag.name)) return {};
     // -s3 on the command line wins over no-s3 elsewhere.
     const std::string_view opposite = flag.name.starts_with("no-") ? flag.name.substr(3) : "";
-    if (args->was_said(opposite) && args->source_of(opposite).empty()) return {};
-    if (setting.holds == Holds::kSecret) {
+    if (args->was_set(opposite) && args->source_of(opposite).empty()) return {};
+    if (setting.holds == ValueKind::kSecret) {
         TRY_ASSIGN(found, whole_secret(*args->sources, setting.variable));
     }
     if (!found) return {};
@@ -114,7 +115,7 @@ Result<void> take_setting(const SettingName& setting, Args* args, Terminal* term
     }
     const auto taken = args->take(flag, found->value, found->source());
     if (!taken) return fail(taken.error(), found->source());
-    const bool is_shown = setting.holds == Holds::kText || setting.holds == Holds::kPath;
+    const bool is_shown = setting.holds == ValueKind::kText || setting.holds == ValueKind::kPath;
     terminal->origins.push_back(
         {fmt::format("-{}", flag.name), is_shown ? found->value : "", found->source()});
     return {};
@@ -124,7 +125,7 @@ Result<void> take_setting(const SettingName& setting, Args* args, Terminal* term
 // them: root_keys.h.
 Result<void> take_variables(const Sources& sources, Terminal* terminal) {
     auto values = std::make_shared<std::map<std::string, std::string, std::less<>>>();
-    const auto add = [&](const std::string& variable, const std::optional<Found>& found) {
+    const auto add = [&](const std::string& variable, const std::optional<FoundSetting>& found) {
         if (!found) return;
         (*values)[variable] = found->value;
         if (found->source() == variable) return;
@@ -132,7 +133,8 @@ Result<void> take_variables(const Sources& sources, Terminal* terminal) {
     };
     for (const SettingName& setting : setting_names()) {
         if (setting.flag != nullptr || setting.variable.ends_with(kFileSuffix)) continue;
-        if (setting.holds != Holds::kSecret) add(setting.variable, sources.find(setting.variable));
+        if (setting.holds != ValueKind::kSecret)
+            add(setting.variable, sources.find(setting.variable));
     }
     // The file of a token of Vault is read at each request, so it is passed on as a name.
     for (const char* token : {"VAULT_TOKEN", "OLD_VAULT_TOKEN"}) {
@@ -153,7 +155,7 @@ Result<void> take_switches_of_development(const Verb& verb, Args* args) {
     const std::string source = args->source_of("development");
     for (const char* name : {"allow-weak-keys", "same-device", "console-allow-http"}) {
         const Flag* const flag = find_flag(verb, name);
-        if (flag == nullptr || args->was_said(name)) continue;
+        if (flag == nullptr || args->was_set(name)) continue;
         TRY(args->take(*flag, "true", source.empty() ? "-development" : source));
     }
     return {};

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/aliases.h"
 #include "cli/verbs.h"
 
@@ -11,27 +11,27 @@ namespace hamster::cli {
 
 namespace {
 
-constexpr std::pair<std::string_view, Holds> kWithoutFlag[] = {
-    {"HAMSTER_LOG_FORMAT", Holds::kText},
-    {"HAMSTER_ACCESS_KEY_ID", Holds::kSecret},
-    {"HAMSTER_SECRET_ACCESS_KEY", Holds::kSecret},
-    {"HAMSTER_ACCESS_KEY_ID_2", Holds::kSecret},
-    {"HAMSTER_SECRET_ACCESS_KEY_2", Holds::kSecret},
-    {"MINIO_ROOT_USER", Holds::kSecret},
-    {"MINIO_ROOT_PASSWORD", Holds::kSecret},
-    {"HAMSTER_JOIN_SECRET", Holds::kSecret},
-    {"VAULT_TOKEN", Holds::kSecret},
-    {"VAULT_NAMESPACE", Holds::kText},
-    {"VAULT_CACERT", Holds::kPath},
-    {"OLD_VAULT_TOKEN", Holds::kSecret},
-    {"OLD_VAULT_NAMESPACE", Holds::kText},
-    {"OLD_VAULT_CACERT", Holds::kPath},
+constexpr std::pair<std::string_view, ValueKind> kWithoutFlag[] = {
+    {"HAMSTER_LOG_FORMAT", ValueKind::kText},
+    {"HAMSTER_ACCESS_KEY_ID", ValueKind::kSecret},
+    {"HAMSTER_SECRET_ACCESS_KEY", ValueKind::kSecret},
+    {"HAMSTER_ACCESS_KEY_ID_2", ValueKind::kSecret},
+    {"HAMSTER_SECRET_ACCESS_KEY_2", ValueKind::kSecret},
+    {"MINIO_ROOT_USER", ValueKind::kSecret},
+    {"MINIO_ROOT_PASSWORD", ValueKind::kSecret},
+    {"HAMSTER_JOIN_SECRET", ValueKind::kSecret},
+    {"VAULT_TOKEN", ValueKind::kSecret},
+    {"VAULT_NAMESPACE", ValueKind::kText},
+    {"VAULT_CACERT", ValueKind::kPath},
+    {"OLD_VAULT_TOKEN", ValueKind::kSecret},
+    {"OLD_VAULT_NAMESPACE", ValueKind::kText},
+    {"OLD_VAULT_CACERT", ValueKind::kPath},
 };
 
-Holds what_flag_holds(const Flag& flag) {
-    if (flag.value.empty()) return Holds::kSwitch;
-    if (flag.value == "TOKEN") return Holds::kSecret;
-    return flag.value == "FILE" || flag.value == "DIR" ? Holds::kPath : Holds::kText;
+ValueKind what_flag_holds(const Flag& flag) {
+    if (flag.value.empty()) return ValueKind::kSwitch;
+    if (flag.value == "TOKEN") return ValueKind::kSecret;
+    return flag.value == "FILE" || flag.value == "DIR" ? ValueKind::kPath : ValueKind::kText;
 }
 
 // HAMSTER_FOO_BAR, Foo-Bar and -foo-bar all become foo-bar.
@@ -67,10 +67,10 @@ std::string variable_of(std::string_view flag) {
 std::span<const SettingName> setting_names() {
     static const std::vector<SettingName> all = [] {
         std::vector<SettingName> names;
-        const auto add = [&names](const std::string& variable, Holds holds, const Flag* flag) {
+        const auto add = [&names](const std::string& variable, ValueKind holds, const Flag* flag) {
             names.push_back({variable, holds, flag, flag == nullptr ? "" : old_variable_of(*flag)});
-            if (holds != Holds::kSecret) return;
-            names.push_back({variable + std::string(kFileSuffix), Holds::kPath, nullptr});
+            if (holds != ValueKind::kSecret) return;
+            names.push_back({variable + std::string(kFileSuffix), ValueKind::kPath, nullptr});
         };
         for (const Flag& flag : serve_flags()) {
             add(variable_of(flag.name), what_flag_holds(flag), &flag);

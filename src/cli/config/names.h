@@ -16,7 +16,7 @@ namespace hamster::cli {
 inline constexpr std::string_view kOurPrefix = "HAMSTER_";
 inline constexpr std::string_view kFileSuffix = "_FILE";
 
-enum class Holds : std::uint8_t {
+enum class ValueKind : std::uint8_t {
     kText,
     kPath,    // in the file, a relative path is relative to the file's folder
     kSwitch,  // true or false
@@ -25,7 +25,7 @@ enum class Holds : std::uint8_t {
 
 struct SettingName {
     std::string variable;
-    Holds holds = Holds::kText;
+    ValueKind holds = ValueKind::kText;
     const Flag* flag = nullptr;     // null: there is none
     std::string old_variable = {};  // from an alias of the flag, if it has one
 

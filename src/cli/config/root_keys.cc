@@ -42,8 +42,9 @@ std::string path_of_minio_secret(const std::string& named) {
 
 // MinIO prefers the file to the variable, and takes the variable if there is no such file: its
 // image names one for everybody.
-Result<std::optional<Found>> minio_secret(const Sources& sources, const std::string& variable) {
-    std::optional<Found> file = sources.find_secret(variable);
+Result<std::optional<FoundSetting>> minio_secret(const Sources& sources,
+                                                 const std::string& variable) {
+    std::optional<FoundSetting> file = sources.find_secret(variable);
     if (!file || file->variable == variable) return file;
     std::error_code ignored;
     file->value = path_of_minio_secret(file->value);
@@ -56,9 +57,9 @@ Result<std::optional<Found>> minio_secret(const Sources& sources, const std::str
 // `*name` becomes what an error calls it.
 Result<std::string> half_of_pair(const Sources& sources, const std::string& variable,
                                  std::string* name) {
-    TRY_ASSIGN(const std::optional<Found> found, variable.starts_with("MINIO_")
-                                                     ? minio_secret(sources, variable)
-                                                     : sources.read_secret(variable));
+    TRY_ASSIGN(const std::optional<FoundSetting> found, variable.starts_with("MINIO_")
+                                                            ? minio_secret(sources, variable)
+                                                            : sources.read_secret(variable));
     *name = variable;
     if (!found) return std::string();
     if (found->variable != variable) *name = "the content of " + found->variable;
@@ -91,7 +92,7 @@ Result<admin::RootCredentials> pairs_of(const Sources& sources, bool allows_weak
 }
 
 Result<admin::RootCredentials> read_root_key_file(const std::string& path, bool allows_weak) {
-    TRY_ASSIGN(const std::string saved, runtime::real::read_saved_file(path, kMaxSettingsFile));
+    TRY_ASSIGN(const std::string saved, runtime::real::read_raw_file(path, kMaxSettingsFile));
     // The service has its variables in the same file.
     if (base::is_utf16(saved)) {
         LOG_WARN("cli", "{} is in UTF-16, which systemd and shells cannot read: save it as UTF-8",
@@ -165,7 +166,7 @@ std::vector<std::string> root_key_files(const Args& args) {
     if (!root_key_reader(args) || is_pipe_or_device(top)) return {};
     Sources sources(nullptr);
     if (args.was_given("root-key-file")) {
-        const auto saved = runtime::real::read_saved_file(top, kMaxSettingsFile);
+        const auto saved = runtime::real::read_raw_file(top, kMaxSettingsFile);
         sources.take(top, saved.value_or(""), base::Dialect::kShell);
     } else {
         sources = args.sources->read_again();

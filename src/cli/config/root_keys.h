@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/root_pairs.h"
+#include "admin/root_key_pairs.h"
 #include "base/result.h"
 #include "cli/args.h"
 

@@ -26,12 +26,13 @@ Error unknown_setting(const base::Assignment& line) {
     }
     if (const SettingName* const nearest = nearest_setting(line.name)) {
         return {Code::kInvalid, fmt::format("there is no setting {}: did you mean {}?",
-                                            shown_text(line.name), nearest->in_file())};
+                                            escape_for_display(line.name), nearest->in_file())};
     }
     // A secret in base64 that stands alone in its line looks like a name without a value.
     const bool may_be_secret = line.value->find_first_not_of('=') == std::string::npos;
-    return {Code::kInvalid, fmt::format("there is no setting {}. `hamster help serve` lists them",
-                                        may_be_secret ? "of this name" : shown_text(line.name))};
+    return {Code::kInvalid,
+            fmt::format("there is no setting {}. `hamster help serve` lists them",
+                        may_be_secret ? "of this name" : escape_for_display(line.name))};
 }
 
 Result<std::string> path_beside(const std::string& file, const std::string& path) {
@@ -55,9 +56,10 @@ Result<void> Sources::take_line(const base::Assignment& line, base::Dialect dial
     if (setting->flag != nullptr && setting->flag->is_flag_only) {
         return std::unexpected(only_as_flag(*setting->flag));
     }
-    Found found{*line.value, setting->variable, fmt::format("{}, line {}", path_, line.line)};
+    FoundSetting found{*line.value, setting->variable,
+                       fmt::format("{}, line {}", path_, line.line)};
     if (setting->flag != nullptr) found.value = as_choice(found.value, setting->flag->choices);
-    if (setting->holds == Holds::kPath) {
+    if (setting->holds == ValueKind::kPath) {
         TRY_ASSIGN(found.value, path_beside(path_, found.value));
     }
     const auto before = in_file(setting->variable);
@@ -71,7 +73,7 @@ Result<void> Sources::take_line(const base::Assignment& line, base::Dialect dial
 
 void Sources::take(const std::string& path, std::string_view saved, base::Dialect dialect) {
     path_ = path;
-    const auto lines = base::assignments_in(saved, dialect);
+    const auto lines = base::parse_assignments(saved, dialect);
     if (!lines) {
         fault_ = fail(lines.error(), path);
         return;
@@ -84,7 +86,7 @@ void Sources::take(const std::string& path, std::string_view saved, base::Dialec
 }
 
 void Sources::read(const std::string& path) {
-    const auto saved = runtime::real::read_saved_file(path, kMaxSettingsFile);
+    const auto saved = runtime::real::read_raw_file(path, kMaxSettingsFile);
     if (saved) return take(path, *saved, base::Dialect::kSettings);
     path_ = path;
     fault_ = std::unexpected(saved.error());
@@ -96,41 +98,41 @@ Sources Sources::read_again() const {
     return again;
 }
 
-std::optional<Found> Sources::in_variable(const std::string& variable) const {
+std::optional<FoundSetting> Sources::in_variable(const std::string& variable) const {
     const char* const text = env_ ? env_(variable.c_str()) : nullptr;
     const SettingName* const setting = find_setting(variable);
-    if (text == nullptr || base::without_blanks(text).empty()) {
+    if (text == nullptr || base::trim_whitespace(text).empty()) {
         const bool has_old = setting != nullptr && !setting->old_variable.empty() &&
                              variable != setting->old_variable;
         return has_old ? in_variable(setting->old_variable) : std::nullopt;
     }
     // A file of variables from Windows leaves a CR. A secret is taken as it is.
-    const bool is_secret = setting != nullptr && setting->holds == Holds::kSecret;
-    const std::string_view value = is_secret ? text : base::without_blanks(text);
+    const bool is_secret = setting != nullptr && setting->holds == ValueKind::kSecret;
+    const std::string_view value = is_secret ? text : base::trim_whitespace(text);
     const bool has_flag = setting != nullptr && setting->flag != nullptr;
-    return Found{as_choice(value, has_flag ? setting->flag->choices : ""), variable, {}};
+    return FoundSetting{as_choice(value, has_flag ? setting->flag->choices : ""), variable, {}};
 }
 
-std::optional<Found> Sources::in_file(const std::string& variable) const {
+std::optional<FoundSetting> Sources::in_file(const std::string& variable) const {
     const auto found = lines_.find(variable);
     if (found == lines_.end() || found->second.value.empty()) return std::nullopt;
     return found->second;
 }
 
-std::optional<Found> Sources::find(const std::string& variable) const {
+std::optional<FoundSetting> Sources::find(const std::string& variable) const {
     const auto found = in_variable(variable);
     return found ? found : in_file(variable);
 }
 
-std::optional<Found> Sources::find_secret(const std::string& variable) const {
+std::optional<FoundSetting> Sources::find_secret(const std::string& variable) const {
     const auto file = find(variable + std::string(kFileSuffix));
     const auto plain = find(variable);
     if (!file || (plain && plain->place.empty() && !file->place.empty())) return plain;
     return file;
 }
 
-Result<std::optional<Found>> Sources::read_secret(const std::string& variable) const {
-    std::optional<Found> found = find_secret(variable);
+Result<std::optional<FoundSetting>> Sources::read_secret(const std::string& variable) const {
+    std::optional<FoundSetting> found = find_secret(variable);
     if (!found || found->variable == variable) return found;
     const auto plain = found->place.empty() ? in_variable(variable) : in_file(variable);
     if (plain) {
@@ -142,7 +144,7 @@ Result<std::optional<Found>> Sources::read_secret(const std::string& variable) c
     return found;
 }
 
-Result<std::string> read_secret_file(const Found& file) {
+Result<std::string> read_secret_file(const FoundSetting& file) {
     const auto text = runtime::real::read_text_file(file.value, kMaxSettingsFile);
     if (!text && text.error().code == Code::kNotFound && !file.value.starts_with('/')) {
         // Somebody may have put the secret where its path belongs.
@@ -150,7 +152,7 @@ Result<std::string> read_secret_file(const Found& file) {
                                                  text.error().context.substr(file.value.size())));
     }
     if (!text) return fail(text.error(), file.source());
-    const std::string_view secret = base::without_blanks(*text);
+    const std::string_view secret = base::trim_whitespace(*text);
     if (!secret.contains('\n')) return std::string(secret);
     return fail(Code::kInvalid, fmt::format("{}: {} has several lines: it must hold only the value",
                                             file.source(), file.value));

@@ -18,7 +18,7 @@ namespace hamster::cli {
 
 inline constexpr std::size_t kMaxSettingsFile = 64U << 10U;
 
-struct Found {
+struct FoundSetting {
     std::string value = {};
     std::string variable = {};  // the name under which it was found
     std::string place = {};     // "FILE, line 3"; empty: it is in the environment
@@ -43,24 +43,25 @@ class Sources {
     [[nodiscard]] const std::string& path() const { return path_; }  // empty: there is no file
     [[nodiscard]] const Result<void>& fault() const { return fault_; }
 
-    [[nodiscard]] std::optional<Found> in_variable(const std::string& variable) const;
-    [[nodiscard]] std::optional<Found> in_file(const std::string& variable) const;
-    [[nodiscard]] std::optional<Found> find(const std::string& variable) const;
+    [[nodiscard]] std::optional<FoundSetting> in_variable(const std::string& variable) const;
+    [[nodiscard]] std::optional<FoundSetting> in_file(const std::string& variable) const;
+    [[nodiscard]] std::optional<FoundSetting> find(const std::string& variable) const;
     // NAME or NAME_FILE, as it is set. Either of them in a variable wins over both in the file.
-    [[nodiscard]] std::optional<Found> find_secret(const std::string& variable) const;
+    [[nodiscard]] std::optional<FoundSetting> find_secret(const std::string& variable) const;
     // The same, with the content of the file of NAME_FILE as the value. That may be empty.
-    [[nodiscard]] Result<std::optional<Found>> read_secret(const std::string& variable) const;
+    [[nodiscard]] Result<std::optional<FoundSetting>> read_secret(
+        const std::string& variable) const;
 
   private:
     Result<void> take_line(const base::Assignment& line, base::Dialect dialect);
 
     Terminal::Lookup env_;
     std::string path_;
-    std::map<std::string, Found, std::less<>> lines_;  // by variable
+    std::map<std::string, FoundSetting, std::less<>> lines_;  // by variable
     Result<void> fault_;
 };
 
 // The one line of a file that holds a secret, without the blanks around it. `file` names it.
-Result<std::string> read_secret_file(const Found& file);
+Result<std::string> read_secret_file(const FoundSetting& file);
 
 }  // namespace hamster::cli

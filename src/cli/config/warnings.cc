@@ -112,7 +112,7 @@ void warn_of_variables(const Args& args, const Terminal& terminal, std::vector<s
         const auto found = args.sources->in_variable(name);
         if (!found || is_of_kubernetes(name, found->value)) continue;
         const std::string advice = advice_for(name, args);
-        if (!advice.empty()) names_by_advice[advice].push_back(shown_text(name));
+        if (!advice.empty()) names_by_advice[advice].push_back(escape_for_display(name));
     }
     for (auto& [advice, names] : names_by_advice) {
         std::ranges::sort(names);
@@ -137,7 +137,7 @@ void warn_of_file(const Sources& sources, std::vector<std::string>* out) {
         }
         const bool is_name =
             setting.variable.contains("_KEY_ID") || setting.variable.ends_with("_USER");
-        if (is_open && setting.holds == Holds::kSecret && !is_name) {
+        if (is_open && setting.holds == ValueKind::kSecret && !is_name) {
             out->push_back(
                 fmt::format("{} has a secret, and all users may read this file: put it into a file "
                             "of its own, and name that with {}-file",
@@ -159,7 +159,7 @@ void warn_of_root_keys(const Args& args, std::vector<std::string>* out) {
             continue;
         }
         const auto found = args.sources->in_variable(name);
-        if (!found || setting.holds != Holds::kSecret) continue;
+        if (!found || setting.holds != ValueKind::kSecret) continue;
         const std::string& value = found->value;
         if (value.contains('\r')) {
             out->push_back(name +

@@ -6,10 +6,10 @@
 
 #include "admin/ops/disks/disks.h"
 #include "base/encoding.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/disks/paths.h"
 #include "cli/offline.h"
-#include "cli/question.h"
 #include "node/disks/lost_disks.h"
 #include "runtime/real/drives/devices.h"
 
@@ -40,7 +40,7 @@ runtime::Task<int> ask_and_replace(const Offline* offline, const Args* args, Ter
     }
     if (args->is_on("force")) {
         terminal->err << replacement_question(*old) << "y\n";
-    } else if (!agrees(replacement_question(*old), "-force", *terminal)) {
+    } else if (!confirm(replacement_question(*old), "-force", *terminal)) {
         co_return kExitFailed;
     }
     path = path.empty() ? old->path : whole_path(path);
@@ -71,7 +71,7 @@ runtime::Task<int> ask_and_replace(const Offline* offline, const Args* args, Ter
 
 int replace_disk_offline(const Args& args, Terminal& terminal, const std::string& disk,
                          const std::string& path) {
-    return work_beside(args, terminal, [&](const Offline* offline) {
+    return run_without_opening_disks(args, terminal, [&](const Offline* offline) {
         return ask_and_replace(offline, &args, &terminal, disk, path);
     });
 }

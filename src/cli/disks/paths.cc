@@ -53,7 +53,7 @@ Result<std::vector<std::string>> members_of_range(std::string_view range) {
 Result<void> add_paths(const std::string& list, bool is_typed, std::vector<std::string>* paths) {
     bool has_first = false;
     for (const auto part : std::views::split(list, ',')) {
-        const std::string pattern(base::without_blanks(std::string_view(part)));
+        const std::string pattern(base::trim_whitespace(std::string_view(part)));
         if (pattern.empty()) return fail(Code::kInvalid, "a path between its commas is empty");
         if (!is_typed && !pattern.starts_with('/')) {
             return fail(Code::kInvalid, fmt::format("{} must begin with /", pattern));

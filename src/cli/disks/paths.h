@@ -16,7 +16,7 @@ inline constexpr Flag kFurtherDisks{
     .name = "disks",
     .value = "DIR,...",
     .help = "further disks of this node, a directory on each. /mnt/disk{2...4} means three",
-    .fallback = "",
+    .default_value = "",
     .repeats = true};
 inline constexpr Flag kFastDir{
     "fast-dir", "DIR",

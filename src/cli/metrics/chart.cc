@@ -86,7 +86,7 @@ std::vector<std::string> small_charts(const admin::MetricsHistory& history, Canv
         {"HISTORY", time_axis(history, one_line.width), padded("NOW"), padded("MOST")}};
     rows.reserve(history.series.size() + 1);
     for (const admin::HistorySeries& series : history.series) {
-        rows.push_back({shown_text(series.name), chart_of(series.values, one_line).front(),
+        rows.push_back({escape_for_display(series.name), chart_of(series.values, one_line).front(),
                         figure_of(series, latest_of(series)),
                         figure_of(series, largest_of(series.values))});
     }
@@ -100,8 +100,9 @@ std::vector<std::string> large_charts(const admin::MetricsHistory& history, Canv
     std::vector<std::string> lines;
     for (const admin::HistorySeries& series : history.series) {
         if (!lines.empty()) lines.emplace_back();
-        lines.push_back(fmt::format("{}: {}. Now {}", shown_text(series.name),
-                                    shown_text(series.help), figure_of(series, latest_of(series))));
+        lines.push_back(fmt::format("{}: {}. Now {}", escape_for_display(series.name),
+                                    escape_for_display(series.help),
+                                    figure_of(series, latest_of(series))));
         const std::vector<std::string> chart = chart_of(series.values, inside);
         for (std::size_t i = 0; i < chart.size(); ++i) {
             std::string mark = i + 1 == chart.size() ? "0" : "";

@@ -29,7 +29,7 @@ std::vector<SeriesRow> rows_of_series(const admin::ClusterMetric& metric,
                                       const admin::ClusterSeries& series) {
     std::string labels;
     for (const auto& [name, value] : series.labels) {
-        if (!value.empty()) labels += shown_text(fmt::format("{}={} ", name, value));
+        if (!value.empty()) labels += escape_for_display(fmt::format("{}={} ", name, value));
     }
     if (metric.type != "histogram") {
         const auto resource = series.labels.find("resource");
@@ -74,8 +74,8 @@ std::string silent_nodes_text(const std::vector<admin::AskedNode>& nodes) {
     std::string text;
     for (const admin::AskedNode& node : nodes) {
         if (!node.silent) continue;
-        text += fmt::format("{}\nWithout {}: {}.", text.empty() ? "\n" : "", shown_text(node.name),
-                            shown_text(*node.silent));
+        text += fmt::format("{}\nWithout {}: {}.", text.empty() ? "\n" : "",
+                            escape_for_display(node.name), escape_for_display(*node.silent));
     }
     return text;
 }
@@ -88,14 +88,15 @@ std::string metrics_text(const admin::ClusterMetrics& metrics) {
     for (const admin::AskedNode& node : metrics.nodes) {
         if (node.silent) continue;
         nodes.push_back(node.name);
-        head.push_back(shown_text(node.name));
+        head.push_back(escape_for_display(node.name));
     }
     if (nodes.size() > kMostNodeColumns) head = {"", "least", "most"};
     if (nodes.size() > 1) head.insert(head.begin() + 1, "cluster");
     std::string text;
     for (const admin::ClusterMetric& metric : metrics.metrics) {
         if (!text.empty()) text += "\n\n";
-        text += shown_text(fmt::format("{} ({}): {}", metric.name, metric.type, metric.help));
+        text +=
+            escape_for_display(fmt::format("{} ({}): {}", metric.name, metric.type, metric.help));
         if (metric.series.empty()) {
             text += "\n  no value now";
             continue;

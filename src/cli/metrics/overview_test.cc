@@ -11,7 +11,7 @@
 namespace hamster::cli::overview_test {
 namespace {
 
-using Sent = admin::FromNode<proto::MetricsReply>;
+using Sent = admin::NodeReply<proto::MetricsReply>;
 using ::testing::HasSubstr;
 using ::testing::Not;
 

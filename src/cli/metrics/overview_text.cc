@@ -21,7 +21,7 @@ constexpr std::string_view kChartsOfTop[] = {"requests_per_second",       "laten
                                              "errors_per_second",         "refused_per_second"};
 
 std::string short_name(const std::string& name) {
-    const std::string shown = shown_text(name);
+    const std::string shown = escape_for_display(name);
     if (figures::width_of(shown) <= kWidestName) return shown;
     return figures::cut_to(shown, kWidestName - 3) + "...";
 }
@@ -65,8 +65,8 @@ FrameLine alarms_line(const Overview& overview) {
     for (const Overview::Alarm& alarm : overview.alarms) {
         const bool is_next = std::exchange(severity, alarm.severity) != alarm.severity;
         if (!text.empty()) text += is_next ? "; " : ", ";
-        if (is_next) text += shown_text(severity) + ": ";
-        text += shown_text(alarm.name);
+        if (is_next) text += escape_for_display(severity) + ": ";
+        text += escape_for_display(alarm.name);
         if (!alarm.subject.empty()) text += fmt::format(" ({})", short_name(alarm.subject));
     }
     const std::string& worst = overview.alarms.front().severity;
@@ -161,7 +161,7 @@ FrameTable nodes_table(const Overview& overview, std::size_t width) {
     FrameTable table = frame_table(figures::aligned(rows, 2, width));
     for (std::size_t i = 0; i < nodes.size(); ++i) {
         FrameLine& line = table[first + i];
-        if (const auto& why = nodes[i].silent) line.text += ": " + shown_text(*why);
+        if (const auto& why = nodes[i].silent) line.text += ": " + escape_for_display(*why);
         if (!is_well(nodes[i])) line.tone = Tone::kWarning;
     }
     return table;
@@ -291,7 +291,7 @@ std::string summary_of(const Overview& overview) {
     text += "\n" + table.front();
     for (std::size_t i = 0; i < overview.nodes.size(); ++i) {
         text += "\n" + table[i + 1];
-        if (const auto& why = overview.nodes[i].silent) text += ": " + shown_text(*why);
+        if (const auto& why = overview.nodes[i].silent) text += ": " + escape_for_display(*why);
     }
     return text;
 }

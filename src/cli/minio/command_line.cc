@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/config/configure.h"
 #include "cli/config/sources.h"
 #include "cli/disks/paths.h"
@@ -165,7 +165,7 @@ Result<ServeCommand> serve_command_for(const Args& args, const std::vector<std::
         return settings && settings->args.was_given(flag);
     };
     ServeCommand serve{.words = {"serve"}};
-    const bool forbids_init = settings && settings->args.was_said("init") && !is_set("init");
+    const bool forbids_init = settings && settings->args.was_set("init") && !is_set("init");
     if (!forbids_init) serve.words.emplace_back("-init");
     serve.add("-data-dir", data_dir);
     if (drives.size() > 1)

@@ -1,7 +1,7 @@
 // Translates the command line of `minio server` into that of `hamster serve`, so that `hamster
 // server` can replace MinIO in an existing container or service definition. It covers drives,
 // addresses, certificates and root's keys. These apply to every store, unlike the variables of
-// wishes.h, which by default apply only to a store that `hamster server` created.
+// settings.h, which by default apply only to a store that `hamster server` created.
 #pragma once
 
 #include <string>

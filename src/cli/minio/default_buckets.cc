@@ -43,7 +43,7 @@ Result<transfer::DeclaredBucket> default_bucket(const std::string& item) {
             Code::kInvalid,
             fmt::format("MINIO_DEFAULT_BUCKETS: '{}' must be 3 to 63 small letters, digits, "
                         "'.' or '-', and may end with :download, :upload, :public or :none",
-                        shown_text(item)));
+                        escape_for_display(item)));
     }
     if (is_private) return bucket;
     bucket.settings[proto::BucketSetting::kPolicy].value.mutable_policy()->set_document(

@@ -160,7 +160,7 @@ Result<std::vector<OpenIdClient>> read_openid_clients(Variables* variables) {
     return clients;
 }
 
-Result<void> ask_for_issuers(const iam::Fetch& fetch, std::vector<OpenIdClient>* clients) {
+Result<void> fetch_issuers(const iam::Fetch& fetch, std::vector<OpenIdClient>* clients) {
     if (clients->empty()) return {};
     TRY_ASSIGN(const auto loops, runtime::real::Loops::create({1, 1, "", false}));
     loops->run(ask_providers(&loops->control(), &fetch, clients), nullptr);

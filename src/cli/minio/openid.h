@@ -26,7 +26,7 @@ Result<std::vector<OpenIdClient>> read_openid_clients(Variables* variables);
 // Fetches each provider's configuration to learn its issuer, because the URL does not show whether
 // the issuer ends with a slash or has another host. A provider that does not respond causes only a
 // warning. Blocks, on event loops of its own.
-Result<void> ask_for_issuers(const iam::Fetch& fetch, std::vector<OpenIdClient>* clients);
+Result<void> fetch_issuers(const iam::Fetch& fetch, std::vector<OpenIdClient>* clients);
 
 // As in MinIO, a provider whose variables are gone lets nobody in any more.
 node::Declared providers_of(std::vector<OpenIdClient> clients);

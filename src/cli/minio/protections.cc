@@ -5,9 +5,9 @@
 
 #include <ranges>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "placement/ladder.h"
+#include "placement/automatic_profile.h"
 
 namespace hamster::cli::minio {
 

@@ -9,12 +9,12 @@
 #include <ostream>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/log.h"
 #include "cli/disks/paths.h"
 #include "cli/minio/command_line.h"
 #include "cli/minio/protections.h"
-#include "cli/minio/wishes.h"
+#include "cli/minio/settings.h"
 #include "cli/text/first_commands.h"
 #include "cli/verbs.h"
 #include "cli/verbs/serve.h"
@@ -86,7 +86,7 @@ Result<std::string> check_shape(const Args& ours, const Variables& variables) {
 void warn_of_older_store(const Terminal& terminal, const Variables& variables, const Args& ours) {
     Variables tried = variables;
     tried.take("MINIO_CONFIG_ENV_FILE");
-    const bool is_refused = !read_wishes(&tried, ours);
+    const bool is_refused = !read_minio_settings(&tried, ours);
     const auto would_count = [&](const std::string& name) {
         return tried.was_taken(name) && !variables.was_taken(name);
     };
@@ -129,12 +129,14 @@ Result<std::optional<int>> serve_store(const Args& args, const Terminal& termina
         variables.take("MINIO_VOLUMES");
     }
 
-    Result<Wishes> wishes;
+    Result<MinioSettings> minio_settings;
     Result<std::string> profile;
     if (counts != false) {
-        wishes = with_file ? read_wishes(&variables, own.args) : std::unexpected(with_file.error());
-        if (!wishes && counts) return std::unexpected(wishes.error());
-        profile = wishes ? check_shape(own.args, variables) : std::unexpected(wishes.error());
+        minio_settings = with_file ? read_minio_settings(&variables, own.args)
+                                   : std::unexpected(with_file.error());
+        if (!minio_settings && counts) return std::unexpected(minio_settings.error());
+        profile = minio_settings ? check_shape(own.args, variables)
+                                 : std::unexpected(minio_settings.error());
         if (profile && store->is_missing) variables.take("MINIO_STORAGE_CLASS_STANDARD");
     } else if (!chosen) {
         warn_of_older_store(own.terminal, variables, own.args);
@@ -154,12 +156,15 @@ Result<std::optional<int>> serve_store(const Args& args, const Terminal& termina
         options->founds_like_minio = !store->is_like_minio.has_value();
         if (!profile) options->may_found = std::unexpected(profile.error());
         options->first_profile = profile.value_or("");
-        return counts != false && wishes ? grant(*wishes, random, options) : Result<void>{};
+        return counts != false && minio_settings
+                   ? apply_minio_settings(*minio_settings, random, options)
+                   : Result<void>{};
     };
     hooks.may_serve = [&](const node::Identity& identity) {
         store->is_missing = false;
         store->is_like_minio = identity.is_like_minio;
-        was_mistaken = !wishes || (!chosen && identity.is_like_minio != counts.value_or(true));
+        was_mistaken =
+            !minio_settings || (!chosen && identity.is_like_minio != counts.value_or(true));
         return !was_mistaken;
     };
     hooks.on_ready = [&](const node::Options& options) {

@@ -6,8 +6,8 @@
 #include <memory>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/assignments.h"
-#include "base/letters.h"
 #include "base/text.h"
 #include "cli/config/sources.h"
 #include "runtime/real/text_file.h"
@@ -31,11 +31,11 @@ Result<Terminal> with_env_file(const Terminal& terminal) {
     const std::string name = "MINIO_CONFIG_ENV_FILE";
     const std::string path = Variables(terminal).look(name);
     if (path.empty()) return terminal;
-    auto saved = runtime::real::read_saved_file(path, kMaxSettingsFile);
+    auto saved = runtime::real::read_raw_file(path, kMaxSettingsFile);
     // MinIO's image names this one for everybody.
     if (!saved && saved.error().code == Code::kNotFound && path == "config.env") saved = "";
     if (!saved) return fail(saved.error(), name);
-    const auto lines = base::assignments_in(*saved, base::Dialect::kSettings);
+    const auto lines = base::parse_assignments(*saved, base::Dialect::kSettings);
     if (!lines) return fail(lines.error(), path);
     Values values;
     for (const base::Assignment& line : *lines) {
@@ -53,7 +53,7 @@ std::vector<std::string> items_of(std::string_view list, std::string_view separa
     std::vector<std::string> items;
     while (!list.empty()) {
         const std::size_t end = std::min(list.find_first_of(separators), list.size());
-        const std::string_view item = base::without_blanks(list.substr(0, end));
+        const std::string_view item = base::trim_whitespace(list.substr(0, end));
         if (!item.empty()) items.emplace_back(item);
         list.remove_prefix(std::min(end + 1, list.size()));
     }
@@ -63,7 +63,7 @@ std::vector<std::string> items_of(std::string_view list, std::string_view separa
 Variables::Variables(const Terminal& terminal) {
     for (const std::string& name : terminal.variables) {
         const char* const text = terminal.env(name.c_str());
-        const std::string_view value = base::without_blanks(text == nullptr ? "" : text);
+        const std::string_view value = base::trim_whitespace(text == nullptr ? "" : text);
         if (!value.empty()) values_[name] = value;
     }
 }

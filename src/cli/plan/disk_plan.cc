@@ -14,7 +14,7 @@
 #include "meta/schema/disks.h"
 #include "meta/schema/limits.h"
 #include "node/node.h"
-#include "placement/ladder.h"
+#include "placement/automatic_profile.h"
 #include "placement/usable.h"
 
 namespace hamster::cli::planning {
@@ -100,7 +100,7 @@ bool is_gain(const Outcome& one, const Outcome& over, std::uint64_t disk_bytes) 
     return one.bytes > over.bytes + disk_bytes / 10;
 }
 
-std::optional<Addition> best_place(const Question& question, const Outcome& now,
+std::optional<Addition> best_place(const PlanRequest& question, const Outcome& now,
                                    std::uint64_t bytes) {
     std::vector<std::size_t> places = kinds_of_hosts(question.hosts);
     std::erase_if(places, [&question](std::size_t host) {
@@ -122,7 +122,7 @@ std::optional<Addition> best_place(const Question& question, const Outcome& now,
     return best;
 }
 
-void try_additions(const Question& question, DiskPlan* plan) {
+void try_additions(const PlanRequest& question, DiskPlan* plan) {
     std::set<std::uint64_t> sizes(question.to_add.begin(), question.to_add.end());
     if (sizes.empty()) {
         for (const PlannedDisk& disk : plan->disks) sizes.insert(disk.bytes);
@@ -178,7 +178,7 @@ Result<HostDisks> parse_host(std::string_view text) {
     return disks;
 }
 
-Result<DiskPlan> make_plan(const Question& question) {
+Result<DiskPlan> make_plan(const PlanRequest& question) {
     const Leaves leaves = leaves_of(question.hosts);
     if (question.hosts.size() > meta::kMaxNodes || leaves.size() > placement::kMaxNodes) {
         return fail(Code::kInvalid, fmt::format("a cluster has {} nodes and {} disks at most",

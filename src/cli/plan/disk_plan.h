@@ -19,7 +19,7 @@ using HostDisks = std::vector<std::uint64_t>;  // the sizes of their file system
 // "4T,4T,8T" or "2x4T,8T". kInvalid.
 Result<HostDisks> parse_host(std::string_view text);
 
-struct Question {
+struct PlanRequest {
     std::vector<HostDisks> hosts;  // one node on each; none is empty
     std::optional<placement::Profile> profile{};
     HostDisks to_add{};  // the sizes to try; none: those of `hosts`
@@ -59,6 +59,6 @@ struct DiskPlan {
 };
 
 // kInvalid: too many disks, or too few for the profile.
-Result<DiskPlan> make_plan(const Question& question);
+Result<DiskPlan> make_plan(const PlanRequest& question);
 
 }  // namespace hamster::cli::planning

@@ -23,7 +23,7 @@ std::string quoted_line(std::string_view text) {
     text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
     std::string line(text.substr(0, std::min(text.find_first_of("\r\n"), kMaxQuotedBytes)));
     std::ranges::replace_if(line, [](unsigned char c) { return c >= 0x80; }, '?');
-    return shown_text(line);
+    return escape_for_display(line);
 }
 
 // The status, and the title of a page or the first line of a text.
@@ -123,8 +123,8 @@ Error why_no_node(const Endpoint& endpoint, const http::Answer& answer) {
 Error why_denied(const Endpoint& endpoint, const http::Head& head, const admin::Failure& failure,
                  std::uint64_t unix_ms) {
     const EnvironmentKeys& keys = endpoint.keys;
-    const std::string refused =
-        fmt::format("{} refuses the key {}", endpoint.text(), shown_text(keys.access_key_id));
+    const std::string refused = fmt::format("{} refuses the key {}", endpoint.text(),
+                                            escape_for_display(keys.access_key_id));
     if (failure.error == "RequestTimeTooSkewed") {
         return {Code::kDenied, fmt::format("{} refuses the signature: {}", endpoint.text(),
                                            clock_advice(head, unix_ms))};

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "admin/control.h"
+#include "admin/control_socket.h"
 #include "admin/operation.h"
 #include "base/result.h"
 #include "cli/remote/endpoint.h"

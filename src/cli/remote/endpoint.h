@@ -35,7 +35,7 @@ struct Endpoint {
     [[nodiscard]] std::string text() const { return origin.text() + sub_path; }
 };
 
-// For a subcommand with kAskedNode. Returns null if -data-dir names the node. Errors are kInvalid,
+// For a subcommand with kLocalNode. Returns null if -data-dir names the node. Errors are kInvalid,
 // with advice.
 Result<std::shared_ptr<const Endpoint>> endpoint_in(const Args& args, const Terminal& terminal);
 

@@ -13,17 +13,18 @@ std::string alarms_text(const admin::Assessment& assessment) {
     const std::vector<admin::Alarm>& alarms = assessment.alarms;
     const bool is_unknown = assessment.verdict == admin::kVerdictUnknown;
     const bool names_first_alarm = !is_unknown && !alarms.empty();
-    std::string out = shown_text(assessment.summary) + (names_first_alarm ? "\n" : "\n\n");
+    std::string out = escape_for_display(assessment.summary) + (names_first_alarm ? "\n" : "\n\n");
     for (std::size_t i = 0; i < alarms.size(); ++i) {
         const admin::Alarm& alarm = alarms[i];
-        if (i > 0 || !names_first_alarm) out += shown_text(admin::headline(alarm)) + ".\n";
+        if (i > 0 || !names_first_alarm) out += escape_for_display(admin::headline(alarm)) + ".\n";
         if (i + 1 < alarms.size() && alarms[i + 1].name == alarm.name) continue;
         out += fmt::format("  means   {}\n  do      {}\n  alarm   {}, see {}\n\n",
-                           shown_text(alarm.meaning), shown_text(alarm.action),
-                           shown_text(alarm.name), shown_text(alarm.manual));
+                           escape_for_display(alarm.meaning), escape_for_display(alarm.action),
+                           escape_for_display(alarm.name), escape_for_display(alarm.manual));
     }
     if (!is_unknown && !assessment.not_known.empty()) {
-        out += fmt::format("There may be more alarms: {}.\n\n", shown_text(assessment.not_known));
+        out += fmt::format("There may be more alarms: {}.\n\n",
+                           escape_for_display(assessment.not_known));
     }
     return out;
 }

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/units.h"
 #include "cli/metrics/figures.h"
 #include "cli/text/layout_text.h"
@@ -18,14 +18,16 @@ namespace {
 
 constexpr std::size_t kMostQuietDisksInStatus = 12;
 
-std::string disk_cell(const std::string& text) { return text.empty() ? "-" : shown_text(text); }
+std::string disk_cell(const std::string& text) {
+    return text.empty() ? "-" : escape_for_display(text);
+}
 std::string disk_cell(std::optional<std::uint64_t> bytes) {
     return bytes ? base::bytes_text(*bytes) : "-";
 }
 
 std::string joined_remarks(std::vector<std::string> remarks) {
     std::erase(remarks, "");
-    return shown_text(fmt::format("{}", fmt::join(remarks, "; ")));
+    return escape_for_display(fmt::format("{}", fmt::join(remarks, "; ")));
 }
 
 std::string disk_remarks(const admin::DiskStatus& disk) {
@@ -93,7 +95,8 @@ std::string mirror_lines(const admin::NodeDisks& node) {
             "\n";
     }
     for (const auto& [path, why] : mirrors.unused_paths) {
-        out += shown_text(fmt::format("{} does not use {}: {}", node.node, path, why)) + "\n";
+        out +=
+            escape_for_display(fmt::format("{} does not use {}: {}", node.node, path, why)) + "\n";
     }
     return out;
 }
@@ -101,7 +104,7 @@ std::string mirror_lines(const admin::NodeDisks& node) {
 }  // namespace
 
 std::string disk_work_text(const admin::DiskStatus& disk) {
-    std::vector<std::string> parts{admin::fate_text(disk)};
+    std::vector<std::string> parts{admin::shard_outlook_text(disk)};
     if (!disk.replaces.empty()) parts.push_back("takes the place of " + disk.replaces);
     if (disk.state == "draining" || disk.state == "rebuilding") {
         const std::uint64_t slots = std::uint64_t{disk.slots} + disk.slots_owed;
@@ -126,7 +129,7 @@ std::string disk_list_text(const admin::DiskList& list) {
         all.insert(all.end(), node.disks.begin(), node.disks.end());
         below += mirror_lines(node);
         for (const std::string& note : admin::shared_device_notes(node.disks)) {
-            below += fmt::format("Note: {}\n", shown_text(note));
+            below += fmt::format("Note: {}\n", escape_for_display(note));
         }
     }
     if (!list.incomplete.empty())
@@ -191,7 +194,7 @@ std::string added_disk_text(const admin::AddedDisk& added) {
     const admin::DiskStatus disk{
         .disk = added.disk, .path = added.path, .device = added.device, .serial = added.serial};
     std::string out =
-        fmt::format("{} is in use, with {}.", shown_text(admin::whereabouts_text(disk)),
+        fmt::format("{} is in use, with {}.", escape_for_display(admin::disk_location_text(disk)),
                     base::bytes_text(added.capacity_bytes));
     if (!added.replaces.empty()) out += fmt::format(" It takes the place of {}.", added.replaces);
     if (added.unnamed) {

@@ -8,7 +8,7 @@
 namespace hamster::cli {
 
 std::string link_lines(const admin::LinkStatus& link, std::string_view indent) {
-    std::string text = shown_text(link.name()) + ": ";
+    std::string text = escape_for_display(link.name()) + ": ";
     if (link.is_disabled) {
         text += "its rules are DISABLED, so nothing is copied";
     } else if (link.owed == 0) {
@@ -29,14 +29,14 @@ std::string link_lines(const admin::LinkStatus& link, std::string_view indent) {
     if (link.skipped > 0) text += fmt::format("; {} skipped", link.skipped);
     if (link.error.empty()) return text + "\n";
     return fmt::format("{}\n{}failing for {}: {}\n", text, indent,
-                       base::duration_text(link.failing_seconds), shown_text(link.error));
+                       base::duration_text(link.failing_seconds), escape_for_display(link.error));
 }
 
 std::string import_glance_text(const admin::ImportGlance& job) {
-    return fmt::format("from {}, stage {}: {} and {} copied{}", shown_text(job.url),
-                       shown_text(job.stage), base::count_text(job.copied, "version"),
+    return fmt::format("from {}, stage {}: {} and {} copied{}", escape_for_display(job.url),
+                       escape_for_display(job.stage), base::count_text(job.copied, "version"),
                        base::bytes_text(job.copied_bytes),
-                       job.error.empty() ? "" : "; it waits: " + shown_text(job.error));
+                       job.error.empty() ? "" : "; it waits: " + escape_for_display(job.error));
 }
 
 }  // namespace hamster::cli

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "base/csv_text.h"
+#include "base/csv_field.h"
 #include "cli/control_client.h"
 #include "cli/text/shown_text.h"
 
@@ -23,7 +23,7 @@ std::string loss_record_text(const admin::LossRecord& loss, const json::value& a
         return (is_first ? ",\n\"losses\":[\n" : ",\n") + json::serialize(as_sent);
     }
     if (form == LossForm::kCsv) {
-        return fmt::format("loss,{},{},,{},,,,,,,,,,{},{}\r\n", base::csv_text(loss.version.key),
+        return fmt::format("loss,{},{},,{},,,,,,,,,,{},{}\r\n", base::csv_field(loss.version.key),
                            loss.version.version_id, loss.bytes, loss.time, loss.action);
     }
     return fmt::format("{}{}  {:<13}  {}\n",
@@ -34,7 +34,7 @@ std::string loss_record_text(const admin::LossRecord& loss, const json::value& a
 }  // namespace
 
 std::string version_label(const admin::VersionName& version) {
-    return fmt::format("{}/{}  version {}", version.bucket, shown_text(version.key),
+    return fmt::format("{}/{}  version {}", version.bucket, escape_for_display(version.key),
                        version.version_id);
 }
 

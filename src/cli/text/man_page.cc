@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/help.h"
 #include "cli/verbs.h"
 
@@ -114,8 +114,8 @@ std::string roff_verb(const Verb& verb) {
         if (!flag.heading.empty()) out += ".PP\n.I\n" + roff_line(flag.heading);
         out += roff_entry(flag_usage(flag), flag_meaning(flag));
     }
-    const std::string lesson = lesson_of(verb);
-    return lesson.empty() ? out : out + ".PP\n" + roff_text(lesson);
+    const std::string long_help = long_help_of(verb);
+    return long_help.empty() ? out : out + ".PP\n" + roff_text(long_help);
 }
 
 }  // namespace
@@ -128,12 +128,12 @@ std::string man_page(std::string_view version) {
         ".SH SYNOPSIS\n.B hamster\n.I COMMAND\n.RI [ flags ]\n"
         ".SH DESCRIPTION\n{}.SH OPTIONS\nThese name the node that a command works on.\n",
         version, roff_text(kManDescription));
-    for (const Flag& flag : {kAskedNode, kEndpoint, kEndpointCa, kConfig}) {
+    for (const Flag& flag : {kLocalNode, kEndpoint, kEndpointCa, kConfig}) {
         page += roff_entry(flag_usage(flag), flag.help);
     }
     for (const Subject& subject : subjects()) {
         page += fmt::format(".SH COMMANDS: {}\n{}", base::upper_case(subject.name),
-                            roff_text(fmt::format("{}.\n\n{}", subject.title, subject.lesson)));
+                            roff_text(fmt::format("{}.\n\n{}", subject.title, subject.long_help)));
         for (const Verb* verb : verbs_of(subject)) page += roff_verb(*verb);
     }
     page += roff_section("ENVIRONMENT", kManVariables) + ".PP\n" +

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "admin/wording/records.h"
-#include "base/moments.h"
+#include "base/time_input.h"
 #include "base/units.h"
 #include "cli/text/sentence_text.h"
 #include "cli/text/shown_text.h"
@@ -11,7 +11,7 @@
 namespace hamster::cli {
 
 std::string record_line(const admin::AuditRecord& record) {
-    return fmt::format("{}  #{}  {}", shown_text(record.time), record.sequence,
+    return fmt::format("{}  #{}  {}", escape_for_display(record.time), record.sequence,
                        sentence_text(admin::wording::record_sentence(record)));
 }
 

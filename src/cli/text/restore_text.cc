@@ -20,9 +20,10 @@ std::string remark_on_key(const admin::RestoreKey& key) {
         return fmt::format("  ({}, of {})", base::bytes_text(key.size.value_or(0)), *key.modified);
     }
     std::string who;
-    if (key.removed_by_user) who = " by " + shown_text(*key.removed_by_user);
+    if (key.removed_by_user) who = " by " + escape_for_display(*key.removed_by_user);
     if (key.removed_by_rule) {
-        who = fmt::format(" by the lifecycle rule \"{}\"", shown_text(*key.removed_by_rule));
+        who =
+            fmt::format(" by the lifecycle rule \"{}\"", escape_for_display(*key.removed_by_rule));
     }
     return fmt::format("  (removed at {}{})", *key.removed_at, who);
 }
@@ -51,7 +52,7 @@ std::string outcomes_table(const admin::RestoreCounts& counts,
         std::uint64_t shown = 0;
         for (const admin::RestoreKey& key : keys) {
             if (key.outcome != row.outcome) continue;
-            text += fmt::format("{:12}{}{}\n", "", shown_text(key.key), remark_on_key(key));
+            text += fmt::format("{:12}{}{}\n", "", escape_for_display(key.key), remark_on_key(key));
             ++shown;
         }
         if (shown > 0 && shown < row.count) {
@@ -77,7 +78,8 @@ bool would_be_exact(const admin::RestorePreview& whole) {
 }
 
 std::string restore_key_line(const admin::RestoreKey& key) {
-    return fmt::format("{:<9} {}{}\n", key.outcome, shown_text(key.key), remark_on_key(key));
+    return fmt::format("{:<9} {}{}\n", key.outcome, escape_for_display(key.key),
+                       remark_on_key(key));
 }
 
 std::string restore_preview_text(const std::string& bucket, const std::string& prefix,

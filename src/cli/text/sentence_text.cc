@@ -7,7 +7,7 @@ namespace hamster::cli {
 std::string sentence_text(const admin::Sentence& sentence) {
     std::string out;
     for (const admin::Phrase& phrase : sentence) {
-        const std::string shown = shown_text(phrase.text);
+        const std::string shown = escape_for_display(phrase.text);
         if (phrase.kind == "quoted" || phrase.kind == "object") {
             // No text can end its quotes, and go on as a part of the sentence.
             out += '"';

@@ -21,7 +21,7 @@ std::string with_layout_only(std::string_view text, bool keeps_direction) {
         if (control == 0 || is_layout) {
             out += piece;
         } else {
-            out += shown_text(piece);
+            out += escape_for_display(piece);
         }
         text.remove_prefix(piece.size());
     }
@@ -42,7 +42,7 @@ std::string shell_word(std::string_view text) {
     }
     std::string word = has_controls ? "$'" : "'";
     const std::string quote = has_controls ? "\\'" : "'\\''";
-    for (const char c : has_controls ? shown_text(text) : std::string(text)) {
+    for (const char c : has_controls ? escape_for_display(text) : std::string(text)) {
         word += c == '\'' ? quote : std::string(1, c);
     }
     return word + "'";

@@ -6,17 +6,18 @@
 #include <string>
 #include <string_view>
 
-#include "base/shown_text.h"
+#include "base/display_escape.h"
 
 namespace hamster::cli {
 
-using base::shown_text;
+using base::escape_for_display;
 
 // One word for a shell, whatever is in it. With control characters it has the form $'...'.
 std::string shell_word(std::string_view text);
 
 // For text that is laid out already: lines, tabs, backslashes and the direction of writing stay.
-// Only what a terminal takes for a command becomes \xNN. What shown_text() wrote stays as it is.
+// Only what a terminal takes for a command becomes \xNN. What escape_for_display() wrote stays as
+// it is.
 std::string without_controls(std::string_view text);
 // As that, but the direction of writing cannot be changed either.
 std::string for_terminal(std::string_view text);

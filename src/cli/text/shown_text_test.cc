@@ -6,19 +6,19 @@ namespace hamster::cli {
 namespace {
 
 TEST(ShownText, NothingSteersATerminal) {
-    EXPECT_EQ(shown_text("photos/2024/caf\xC3\xA9 \xF0\x9F\x90\xB9.jpg"),
+    EXPECT_EQ(escape_for_display("photos/2024/caf\xC3\xA9 \xF0\x9F\x90\xB9.jpg"),
               "photos/2024/caf\xC3\xA9 \xF0\x9F\x90\xB9.jpg");
-    EXPECT_EQ(shown_text("a\nb\tc\rd"), R"(a\nb\tc\x0dd)");
-    EXPECT_EQ(shown_text("\x1B[2J\x7F"), R"(\x1b[2J\x7f)");
-    EXPECT_EQ(shown_text(std::string_view("a\0b", 3)), R"(a\x00b)");
-    EXPECT_EQ(shown_text("\xC2\x9B"
-                         "2J\xC2\xA0"),
+    EXPECT_EQ(escape_for_display("a\nb\tc\rd"), R"(a\nb\tc\x0dd)");
+    EXPECT_EQ(escape_for_display("\x1B[2J\x7F"), R"(\x1b[2J\x7f)");
+    EXPECT_EQ(escape_for_display(std::string_view("a\0b", 3)), R"(a\x00b)");
+    EXPECT_EQ(escape_for_display("\xC2\x9B"
+                                 "2J\xC2\xA0"),
               "\\xc2\\x9b"
               "2J\xC2\xA0");
-    EXPECT_EQ(shown_text("\xE2\x80\xAE"
-                         "gpj"),
+    EXPECT_EQ(escape_for_display("\xE2\x80\xAE"
+                                 "gpj"),
               R"(\xe2\x80\xaegpj)");
-    EXPECT_EQ(shown_text(R"(a\nb)"), R"(a\\nb)") << "no line break";
+    EXPECT_EQ(escape_for_display(R"(a\nb)"), R"(a\\nb)") << "no line break";
 }
 
 TEST(ShownText, TextThatIsLaidOutLosesOnlyTheCommands) {

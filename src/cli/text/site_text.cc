@@ -15,7 +15,7 @@ namespace {
 
 // Empty for an empty value.
 std::string site_line(std::string_view name, std::string_view value) {
-    return value.empty() ? "" : fmt::format("{:<11} {}\n", name, shown_text(value));
+    return value.empty() ? "" : fmt::format("{:<11} {}\n", name, escape_for_display(value));
 }
 
 std::string site_block(std::string_view name, std::string_view value) {
@@ -72,17 +72,18 @@ std::string site_choice_lines(const admin::SiteStatus& site) {
 }  // namespace
 
 std::string site_glance_text(const admin::SiteStatus& site) {
-    return shown_text(fmt::format("{}; as last heard: {}. See `hamster site status`",
-                                  site_role_text(site.role, site.read_only), site.verdict.title));
+    return escape_for_display(fmt::format("{}; as last heard: {}. See `hamster site status`",
+                                          site_role_text(site.role, site.read_only),
+                                          site.verdict.title));
 }
 
 std::string site_progress_text(const admin::SiteStatus& site) {
-    return shown_text(site.reasons.empty() ? site.verdict.title : site.reasons.front());
+    return escape_for_display(site.reasons.empty() ? site.verdict.title : site.reasons.front());
 }
 
 std::string site_status_text(const admin::SiteStatus& site) {
-    std::string text = shown_text(site.verdict.title) + ".";
-    if (!site.verdict.text.empty()) text += " " + shown_text(site.verdict.text);
+    std::string text = escape_for_display(site.verdict.title) + ".";
+    if (!site.verdict.text.empty()) text += " " + escape_for_display(site.verdict.text);
     text += "\n" + bullet_lines(site.reasons) + "\n";
     text += site_line(
         "this site",
@@ -96,12 +97,13 @@ std::string site_status_text(const admin::SiteStatus& site) {
 
 std::string bullet_lines(const std::vector<std::string>& sentences) {
     std::string text;
-    for (const std::string& sentence : sentences) text += "  - " + shown_text(sentence) + "\n";
+    for (const std::string& sentence : sentences)
+        text += "  - " + escape_for_display(sentence) + "\n";
     return text;
 }
 
 std::string consent_lines(const admin::ConsentItem& item) {
-    return site_line(shown_text(item.state),
+    return site_line(escape_for_display(item.state),
                      fmt::format("{} {}{}{}", item.kind, item.name, item.what.empty() ? "" : ": ",
                                  item.what)) +
            site_line("  why", item.why) + site_block("  now", item.now) +

@@ -29,13 +29,13 @@ std::string backlog_text(const admin::TargetStatus& target) {
 std::string failure_text(const admin::TargetStatus& target) {
     if (target.error.empty()) return {};
     return fmt::format("for {}: {}", base::duration_text(target.failing_seconds),
-                       shown_text(target.error));
+                       escape_for_display(target.error));
 }
 
 std::string target_lines(const admin::TargetStatus& target) {
     std::string text = target.name == meta::kAuditExport
                            ? "export    of the audit log: "
-                           : fmt::format("webhook   {}: ", shown_text(target.name));
+                           : fmt::format("webhook   {}: ", escape_for_display(target.name));
     text += backlog_text(target) + "\n";
     if (!target.error.empty()) text += fmt::format("          failing {}\n", failure_text(target));
     return text;

@@ -4,7 +4,7 @@
 #include <ostream>
 
 #include "admin/openapi.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/completion.h"
 #include "cli/libraries.h"
 #include "cli/text/man_page.h"
@@ -51,7 +51,7 @@ int run_version(const Args& args, Terminal& terminal) {
 constexpr Flag kOpenApiFlags[] = {
     {"console", "", "describe the routes of the web console instead; any release may change them",
      ""}};
-constexpr std::string_view kOpenApiLesson =
+constexpr std::string_view kOpenApiLongHelp =
     "The document is JSON, in OpenAPI 3.1. A node serves the same at /api/v1/openapi.json.\n";
 constexpr Flag kVersionFlags[] = {kJson};
 
@@ -64,7 +64,7 @@ constexpr Verb kAboutVerbs[] = {
      run_manual,
      "To read it: `hamster manual | man -l -`\n"},
     {"openapi", "", "Print the description of the admin API", kOpenApiFlags, run_openapi,
-     kOpenApiLesson},
+     kOpenApiLongHelp},
     {"version", "", "Print the version", kVersionFlags, run_version,
      "With -json, `libraries` has the version of each Debian or npm package in the binary.\n"},
 };

@@ -26,7 +26,7 @@ std::string noted_text(const admin::Noted& answer) {
 // Empty if there are no values.
 std::string column(std::string_view title, const std::vector<std::string>& values) {
     std::string text;
-    for (const std::string& value : values) text += " " + shown_text(value);
+    for (const std::string& value : values) text += " " + escape_for_display(value);
     return text.empty() ? text : fmt::format("  {}:{}", title, text);
 }
 
@@ -255,23 +255,23 @@ int run_oidc_remove(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kPolicyTestFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"user", "NAME", "who asks; root and anonymous are possible, too", "", true},
     {"action", "ACTION", "what AWS calls it, as s3:GetObject; or an admin: action", "", true},
     {"resource", "BUCKET/KEY", "a bucket, or an object in it; an admin action needs none", ""},
     {"context", "KEY=VALUE,...", "what conditions see, as aws:SourceIp=10.0.0.7", ""},
     kJson};
-constexpr std::string_view kPolicyTestLesson =
+constexpr std::string_view kPolicyTestLongHelp =
     "hamster policy test -user alice -action s3:GetObject -resource photos/cat.jpg\n\n"
     "The exit code is 0 if it is allowed, else 1. ACLs are not looked at.\n";
-constexpr std::string_view kPolicyLesson =
+constexpr std::string_view kPolicyLongHelp =
     "A new user has ownbuckets: it may make buckets, and do everything with those. Its first\n"
     "policy or group replaces this. Then it may do what its policies allow, and no more.\n\n"
     "These exist everywhere: readonly, readwrite, writeonly, consoleAdmin, ownbuckets.\n"
     "For the admin API and the console: operator runs the cluster, auditor reads how it is set "
     "up.\n";
 constexpr Flag kOidcFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"audience", "ID,...", "the client ids whose tokens are accepted", "", true},
     {"jwks", "FILE", "its public keys, a JWK set; without it, nodes fetch them from URL", ""},
     {"policy-claim", "NAME", "without a role, a token gets the policies that this claim names", ""},
@@ -285,7 +285,7 @@ constexpr Flag kOidcFlags[] = {
     {"no-sign-on", "", "switch single sign-on off, and forget its settings", ""},
     {"force", "", "add it although everybody who has an account there could take a role", ""},
     kJson};
-constexpr std::string_view kOidcLesson =
+constexpr std::string_view kOidcLongHelp =
     "hamster oidc add https://login.example.com/realms/main -audience hamster\n\n"
     "URL is the claim `iss` of the tokens, letter for letter. A token can assume the roles that\n"
     "trust the provider: make them with `aws iam create-role`. With -policy-claim or -policies it\n"
@@ -296,28 +296,28 @@ constexpr std::string_view kOidcLesson =
 
 constexpr Verb kAccessVerbs[] = {
     {"policy list", "", "List the policies for users, and who has them", kClientFlags,
-     run_policy_list, kPolicyLesson},
+     run_policy_list, kPolicyLongHelp},
     {"policy show", "NAME", "Print a policy", kClientFlags, run_policy_show},
     {"policy create", "NAME FILE", "Make or replace a policy: AWS's JSON", kClientFlags,
-     run_policy_create, kPolicyLesson},
+     run_policy_create, kPolicyLongHelp},
     {"policy delete", "NAME", "Delete a policy that nobody has", kClientFlags, run_policy_delete},
     {"policy attach", "USER POLICY", "Let a user do what a policy allows, and no more",
-     kClientFlags, run_policy_attach, kPolicyLesson},
+     kClientFlags, run_policy_attach, kPolicyLongHelp},
     {"policy detach", "USER POLICY", "Take a policy from a user", kClientFlags, run_policy_detach},
     {"policy test", "", "Say whether a user may do something, and why", kPolicyTestFlags,
-     run_policy_test, kPolicyTestLesson},
+     run_policy_test, kPolicyTestLongHelp},
     {"group list", "", "List the groups, their users and policies", kClientFlags, run_group_list},
     {"group create", "NAME", "Make a group of users", kClientFlags, run_group_create},
     {"group delete", "NAME", "Delete a group that has no users", kClientFlags, run_group_delete},
     {"group add", "NAME USER", "Put a user into a group", kClientFlags, run_group_add,
-     kPolicyLesson},
+     kPolicyLongHelp},
     {"group remove", "NAME USER", "Take a user out of a group", kClientFlags, run_group_remove},
     {"group attach", "NAME POLICY", "Give a policy to all users of a group", kClientFlags,
      run_group_attach},
     {"group detach", "NAME POLICY", "Take a policy from a group", kClientFlags, run_group_detach},
     {"oidc list", "", "List the OpenID providers", kClientFlags, run_oidc_list},
     {"oidc add", "URL", "Accept the tokens of an OpenID provider", kOidcFlags, run_oidc_add,
-     kOidcLesson},
+     kOidcLongHelp},
     {"oidc remove", "URL", "Accept its tokens no longer", kClientFlags, run_oidc_remove},
 };
 

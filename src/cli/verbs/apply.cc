@@ -47,7 +47,7 @@ int run_apply(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::apply_file,
                         {.text = std::move(file->text),
                          .secrets = std::move(file->secrets),
-                         .source = shown_text(file->source),
+                         .source = escape_for_display(file->source),
                          .dry_run = is_dry_run,
                          .force = args.is_on("force")},
                         [is_dry_run](const admin::AppliedDeclaration& applied) {
@@ -56,7 +56,7 @@ int run_apply(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kApplyFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"dry-run", "", "only show the difference", ""},
     {"force", "", "agree to rules that delete data, to revoked keys, and to roles that are open",
      ""},

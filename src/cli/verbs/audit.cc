@@ -13,10 +13,10 @@
 
 #include "admin/ops/feed/events.h"
 #include "admin/wording/records.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "base/moments.h"
 #include "base/text.h"
+#include "base/time_input.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/pipe.h"
@@ -36,15 +36,16 @@ constexpr std::uint64_t kAuditRecordsAsText = 100;
 Result<std::vector<std::string>> audit_kinds_in(std::string_view text) {
     std::vector<std::string> kinds;
     for (const auto part : std::views::split(text, ',')) {
-        kinds.emplace_back(base::without_blanks(std::string_view(part.begin(), part.end())));
+        kinds.emplace_back(base::trim_whitespace(std::string_view(part.begin(), part.end())));
         const auto choice = feed::KindChoice::of(kinds);
         if (choice) continue;
         std::vector<std::string_view> names = feed::KindChoice::names_of_groups();
         for (const std::string_view name : feed::names_of_kinds_in_feed()) names.push_back(name);
         const auto meant = closest(kinds.back(), names);
-        return fail(Code::kInvalid,
-                    fmt::format("-kind {}: {}{}", shown_text(kinds.back()), choice.error().context,
-                                meant ? fmt::format("\nDid you mean {}?", *meant) : ""));
+        return fail(
+            Code::kInvalid,
+            fmt::format("-kind {}: {}{}", escape_for_display(kinds.back()), choice.error().context,
+                        meant ? fmt::format("\nDid you mean {}?", *meant) : ""));
     }
     return kinds;
 }
@@ -60,9 +61,10 @@ Result<admin::AuditRequest> audit_request_in(const Args& args) {
                     "-bucket takes only the name. For an object: -bucket B -key KEY");
     }
     for (const std::string_view flag : {"since", "until"}) {
-        if (!args.was_given(flag) || base::parse_moment(text(flag), 0)) continue;
-        return fail(Code::kInvalid, fmt::format("-{} {} is no time: {}", flag,
-                                                shown_text(text(flag)), base::kMomentForms));
+        if (!args.was_given(flag) || base::parse_point_in_time(text(flag), 0)) continue;
+        return fail(Code::kInvalid,
+                    fmt::format("-{} {} is no time: {}", flag, escape_for_display(text(flag)),
+                                base::kPointInTimeForms));
     }
     const bool is_text = !args.is_on("json") && !args.is_on("csv");
     const std::string limit =
@@ -161,12 +163,12 @@ class AuditOutput {
 int run_audit(const Args& args, Terminal& terminal) {
     auto request = audit_request_in(args);
     if (!request) return report_error(terminal, request.error(), kExitUsage);
-    auto progress_at = std::chrono::steady_clock::now() + kLookEvery;
+    auto progress_at = std::chrono::steady_clock::now() + kPollEvery;
     auto page = ask(args, admin::search_audit, *request);
     if (!page) return report_failure(terminal, page.error());
     if (page->bucket_exists == false) {
         terminal.err << fmt::format("hamster: warning: there is no bucket {} now\n",
-                                    shown_text(request->bucket));
+                                    escape_for_display(request->bucket));
     }
     AuditOutput output(&args, &terminal);
     ProgressLine progress(&terminal);
@@ -184,7 +186,7 @@ int run_audit(const Args& args, Terminal& terminal) {
             progress.show(fmt::format("searched back to {}; the feed begins at {}",
                                       page->reached.value_or("?"),
                                       page->feed.oldest.value_or("?")));
-            if (!progress.is_on_terminal()) progress_at += kLookEvery;
+            if (!progress.is_on_terminal()) progress_at += kPollEvery;
         }
         request->before = page->next;
         page = ask(args, admin::search_audit, *request);
@@ -192,7 +194,7 @@ int run_audit(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kAuditFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"user", "NAME", "what this user or role did, also one that is deleted", ""},
     {"access-key", "ID", "what was done with this access key", ""},
     {"bucket", "BUCKET", "changes of this bucket and its objects", ""},
@@ -214,7 +216,7 @@ constexpr Flag kAuditFlags[] = {
     {"csv", "", "print CSV, for a spreadsheet", ""},
     kJson};
 
-constexpr std::string_view kAuditLesson =
+constexpr std::string_view kAuditLongHelp =
     "Prints the records that fit all flags, the newest first. Times without a zone are in UTC.\n"
     "\n"
     "  hamster audit -bucket photos -key cat.jpg -kind delete       who deleted this object?\n"
@@ -232,7 +234,7 @@ constexpr std::string_view kAuditLesson =
     "changes this with feed-age and feed-size.\n";
 
 constexpr Verb kAuditVerbs[] = {
-    {"audit", "", "Find out who changed what, and when", kAuditFlags, run_audit, kAuditLesson},
+    {"audit", "", "Find out who changed what, and when", kAuditFlags, run_audit, kAuditLongHelp},
 };
 
 }  // namespace

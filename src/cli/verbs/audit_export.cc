@@ -28,7 +28,8 @@ std::string export_text(const admin::AuditExportState& state) {
     }
     std::vector<std::string> lines;
     const auto line = [&lines](std::string_view name, std::string_view text) {
-        if (!text.empty()) lines.push_back(fmt::format("{:<13} {}", name, shown_text(text)));
+        if (!text.empty())
+            lines.push_back(fmt::format("{:<13} {}", name, escape_for_display(text)));
     };
     line("export", state.is_on ? "on" : "off");
     line(state.is_on ? "to" : "was to",
@@ -56,7 +57,8 @@ std::string export_text(const admin::AuditExportState& state) {
         line("this node", "cannot write its own stream: " + state.stream_error);
     }
     line("public key", state.public_key);
-    for (const std::string& warning : state.warnings) lines.push_back("\n" + shown_text(warning));
+    for (const std::string& warning : state.warnings)
+        lines.push_back("\n" + escape_for_display(warning));
     return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
@@ -65,7 +67,7 @@ std::string new_export_text(const admin::AuditExportState& state) {
         "{}\n\nKeep the public key outside this cluster and that bucket, for example in your "
         "password manager.\nOnly with it can you prove later that the files are real:\n\n"
         "  hamster audit verify FOLDER -public-key {}",
-        export_text(state), shown_text(state.public_key));
+        export_text(state), escape_for_display(state.public_key));
 }
 
 Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& terminal) {
@@ -88,7 +90,7 @@ Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& ter
     if (const auto path = args.value("secret-key-file")) {
         TRY_ASSIGN(request.secret_access_key, read_chosen_secret(*path, terminal));
     } else if (secret != nullptr && !request.url.empty()) {
-        request.secret_access_key = base::without_blanks(secret);
+        request.secret_access_key = base::trim_whitespace(secret);
     }
     if (const auto path = args.value("ca")) {
         TRY_ASSIGN(request.ca, read_document(*path));
@@ -110,9 +112,9 @@ int run_audit_export_set(const Args& args, Terminal& terminal) {
                         new_export_text);
 }
 
-constexpr Flag kExportFlags[] = {kAskedNode, {"off", "", "end the export", ""}, kJson};
+constexpr Flag kExportFlags[] = {kLocalNode, {"off", "", "end the export", ""}, kJson};
 constexpr Flag kExportSetFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"retain", "PERIOD", "lock each file so long, as 90d or 7y. Else the bucket's default counts",
      ""},
     with_choices(
@@ -129,7 +131,7 @@ constexpr Flag kExportSetFlags[] = {
     kJson,
 };
 
-constexpr std::string_view kExportSetLesson =
+constexpr std::string_view kExportSetLongHelp =
     "The bucket must have object lock. Hamster first writes a small test file there, and saves\n"
     "nothing if that fails. That file is locked too: nobody can shorten COMPLIANCE retention.\n\n"
     "  hamster audit export set audit-log -retain 1y -data-dir DIR\n"
@@ -147,7 +149,7 @@ constexpr Verb kAuditExportVerbs[] = {
      "the records.\n"},
     {"audit export set", "BUCKET[/PREFIX]",
      "Write the audit log to a locked bucket, in signed files", kExportSetFlags,
-     run_audit_export_set, kExportSetLesson},
+     run_audit_export_set, kExportSetLongHelp},
 };
 
 }  // namespace

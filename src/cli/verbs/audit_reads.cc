@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/control_client.h"
 #include "cli/verbs.h"
 
@@ -34,7 +34,7 @@ int run_audit_reads(const Args& args, Terminal& terminal) {
                         audit_reads_text);
 }
 
-constexpr std::string_view kAuditReadsLesson =
+constexpr std::string_view kAuditReadsLongHelp =
     "  hamster audit reads patients on -data-dir DIR\n"
     "  hamster audit reads patients show -data-dir DIR\n\n"
     "CHOICE is on, off or show.\n\n"
@@ -44,7 +44,7 @@ constexpr std::string_view kAuditReadsLesson =
 
 constexpr Verb kAuditReadsVerbs[] = {{"audit reads", "BUCKET CHOICE",
                                       "Record who reads a bucket: on, off or show", kClientFlags,
-                                      run_audit_reads, kAuditReadsLesson}};
+                                      run_audit_reads, kAuditReadsLongHelp}};
 
 }  // namespace
 

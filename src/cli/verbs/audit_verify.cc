@@ -88,7 +88,8 @@ Result<FoundFiles> find_audit_files(const std::vector<std::string>& operands) {
                 ++found.passed_over;
             }
         }
-        if (error) return fail(Code::kInvalid, shown_text(operand) + ": " + error.message());
+        if (error)
+            return fail(Code::kInvalid, escape_for_display(operand) + ": " + error.message());
     }
     std::ranges::sort(found.paths);
     found.paths.erase(std::ranges::unique(found.paths).begin(), found.paths.end());
@@ -142,8 +143,9 @@ std::string seen_stream_text(const feed::SeenStream& stream) {
         stream.run.empty() ? "The feed" : fmt::format("Node {}, run {},", stream.node, stream.run);
     return fmt::format(
         "{} of cluster {}: {} in {}\n  from record {} at {}{}\n  to record {} at {}\n",
-        shown_text(name), shown_text(stream.cluster), base::count_text(stream.records, "record"),
-        base::count_text(stream.files, "file"), stream.first, base::iso8601(stream.first_ms),
+        escape_for_display(name), escape_for_display(stream.cluster),
+        base::count_text(stream.records, "record"), base::count_text(stream.files, "file"),
+        stream.first, base::iso8601(stream.first_ms),
         stream.has_beginning ? ", its first one" : ". Earlier ones are not in these files",
         stream.last, base::iso8601(stream.last_ms));
 }
@@ -163,10 +165,10 @@ std::string verdict_text(const feed::Verdict& verdict, const FoundFiles& found, 
     std::uint64_t faults = 0;
     for (const feed::Finding& finding : verdict.findings) {
         faults += finding.is_declared() ? 0U : 1U;
-        text +=
-            fmt::format("\n{}: {}{}\n  {}\n", feed::name_of(finding.kind), shown_text(finding.file),
-                        finding.line == 0 ? "" : fmt::format(", line {}", finding.line),
-                        shown_text(finding.text));
+        text += fmt::format("\n{}: {}{}\n  {}\n", feed::name_of(finding.kind),
+                            escape_for_display(finding.file),
+                            finding.line == 0 ? "" : fmt::format(", line {}", finding.line),
+                            escape_for_display(finding.text));
     }
     if (!has_key) {
         text +=

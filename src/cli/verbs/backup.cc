@@ -79,7 +79,7 @@ int run_backup_metadata(const Args& args, Terminal& terminal) {
     const auto begun = ask(args, admin::start_backup);
     if (!begun) return report_failure(terminal, begun.error());
     using Progress = Reply<admin::BackupProgress>;
-    auto done = watch<Progress>(terminal, [&](ProgressLine&) -> Look<Progress> {
+    auto done = watch<Progress>(terminal, [&](ProgressLine&) -> PollResult<Progress> {
         TRY_ASSIGN(Progress now, ask(args, admin::get_backup));
         if (!now.done) return std::nullopt;
         return now;
@@ -106,7 +106,7 @@ int run_backup_metadata(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kBackupFlags[] = {kDataDir, kJson};
-constexpr std::string_view kBackupLesson =
+constexpr std::string_view kBackupLongHelp =
     "The file has everything but the content of the objects: buckets, keys, versions, users. Any "
     "node of a\ncluster can write it, and clients are served meanwhile. When no node has metadata "
     "any more, restore it with:\nhamster recover -from FILE. It is of no use without the shards "
@@ -114,7 +114,7 @@ constexpr std::string_view kBackupLesson =
 
 constexpr Verb kBackupVerbs[] = {
     {"backup-metadata", "FILE", "Write a copy of the metadata to a new file", kBackupFlags,
-     run_backup_metadata, kBackupLesson},
+     run_backup_metadata, kBackupLongHelp},
 };
 
 }  // namespace

@@ -88,7 +88,7 @@ constexpr Flag kBenchFlags[] = {
     {"server-pid", "PID", "report CPU and memory of this process, too", ""},
     kJson,
 };
-constexpr std::string_view kBenchLesson =
+constexpr std::string_view kBenchLongHelp =
     "MODE is put, get, stat, list, delete or mixed (45 % GET, 30 % PUT, 15 % STAT, 10 % DELETE).\n"
     "What the load needs is made first and removed afterwards. Ctrl-C ends the load early, still\n"
     "with a report. The exit code is 0 only when every request succeeded.\n"
@@ -107,7 +107,7 @@ constexpr std::string_view kBenchLesson =
 
 constexpr Verb kBenchVerbs[] = {
     {"bench", "MODE", "Measure rates and latencies of any S3 server", kBenchFlags, run_bench,
-     kBenchLesson},
+     kBenchLongHelp},
 };
 
 }  // namespace

@@ -11,7 +11,7 @@
 
 #include "admin/ops/buckets.h"
 #include "admin/ops/users.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/metrics/figures.h"
@@ -34,7 +34,7 @@ std::string bucket_table(const std::vector<admin::BucketInfo>& buckets) {
     if (buckets.empty()) return "There are no buckets. To make one: hamster bucket create NAME";
     std::vector<figures::Row> rows{{"BUCKET", "OWNER", "CREATED", "VERSIONING", "OBJECTS", "SIZE"}};
     for (const admin::BucketInfo& one : buckets) {
-        rows.push_back({one.name, shown_text(one.owner),
+        rows.push_back({one.name, escape_for_display(one.owner),
                         one.created.substr(0, one.created.find('T')),
                         one.object_lock ? "on, with object lock" : one.versioning,
                         std::to_string(one.objects), base::bytes_text(one.bytes)});
@@ -51,7 +51,7 @@ std::string bucket_details(const admin::BucketPage& page) {
         line("bucket", bucket.name);
         line("endpoint", page.endpoint.empty() ? "none: this node serves no S3" : page.endpoint);
         line("region", page.region);
-        line("owner", shown_text(bucket.owner));
+        line("owner", escape_for_display(bucket.owner));
         line("created", bucket.created);
         line("versioning", bucket.versioning);
         line("object lock", bucket.object_lock ? "on" : "off");
@@ -84,7 +84,7 @@ std::string application_settings(const admin::BucketPage& page, const std::strin
         "If it reaches the store by another name, use that one, and give it to `serve "
         "-public-url`.\n"
         "For a shell; `restic init` then asks for a password of your choice:\n\n  export {}{}",
-        shown_text(pair.name), fmt::join(variables, " \\\n    "),
+        escape_for_display(pair.name), fmt::join(variables, " \\\n    "),
         pair.warning ? "\n\nWarning: " + *pair.warning + "." : "");
 }
 
@@ -111,7 +111,7 @@ Result<BucketOwner> find_or_make_owner(const Args& args, const std::string& name
         if (!base::same_ignoring_case(user.name, name)) continue;
         return fail(Code::kAlreadyExists,
                     fmt::format("there is a user {}: write the name so, or choose another one",
-                                shown_text(user.name)));
+                                escape_for_display(user.name)));
     }
     TRY_ASSIGN(const auto pair, ask(args, admin::create_user, {.name = name}));
     return BucketOwner{.pair = admin::NewKeyPair(pair)};
@@ -188,7 +188,7 @@ int run_bucket_delete(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kBucketCreateFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"user", "NAME", "this user owns it; a new one is made, and its key pair is shown", ""},
     {"versioning", "", "keep older versions; the default where a second site is paired", ""},
     {"no-versioning", "", "keep none; a second site then gets no copy of the bucket", ""},

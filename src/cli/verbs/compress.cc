@@ -6,7 +6,7 @@
 #include <string>
 
 #include "admin/ops/compression.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/control_client.h"
 #include "cli/verbs.h"
 
@@ -49,7 +49,7 @@ int run_compress(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::get_compression, {bucket}, compression_text);
 }
 
-constexpr std::string_view kCompressLesson =
+constexpr std::string_view kCompressLongHelp =
     "  hamster compress logs on -data-dir DIR\n"
     "  hamster compress on -data-dir DIR\n\n"
     "Without BUCKET, it holds for all buckets that have no choice of their own. CHOICE is:\n\n"
@@ -64,7 +64,7 @@ constexpr std::string_view kCompressLesson =
 
 constexpr Verb kCompressVerbs[] = {{"compress", "[BUCKET] [CHOICE]",
                                     "Compress new objects of a bucket, or of all", kClientFlags,
-                                    run_compress, kCompressLesson}};
+                                    run_compress, kCompressLongHelp}};
 
 }  // namespace
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/address.h"
-#include "cli/config/in_force.h"
+#include "cli/config/effective_settings.h"
 #include "cli/config/names.h"
 #include "cli/config/sources.h"
 #include "cli/config/warnings.h"
@@ -35,7 +35,7 @@ struct CheckedConfig {
     bool ok = false;
     std::string error;
     std::string file;
-    std::vector<InForce> settings;
+    std::vector<EffectiveSetting> settings;
     std::vector<std::string> warnings;
     admin::Fields fields() {
         return {{"ok", &ok},
@@ -157,10 +157,10 @@ void warn_of_closed_files(const Args& args, std::vector<std::string>* out) {
     };
     look_at(args.sources->path());
     for (const SettingName& setting : setting_names()) {
-        if (setting.holds != Holds::kPath) continue;
+        if (setting.holds != ValueKind::kPath) continue;
         look_at(setting.flag != nullptr
                     ? args.value(setting.flag->name).value_or("")
-                    : args.sources->find(setting.variable).value_or(Found{}).value);
+                    : args.sources->find(setting.variable).value_or(FoundSetting{}).value);
     }
 }
 
@@ -169,8 +169,8 @@ void warn_of_service(const std::string& path, const Sources& sources,
                      std::vector<std::string>* out) {
     std::error_code ignored;
     if (!std::filesystem::is_regular_file(path, ignored)) return;
-    const auto saved = runtime::real::read_saved_file(path, kMaxSettingsFile);
-    const auto lines = base::assignments_in(saved.value_or(""), base::Dialect::kShell);
+    const auto saved = runtime::real::read_raw_file(path, kMaxSettingsFile);
+    const auto lines = base::parse_assignments(saved.value_or(""), base::Dialect::kShell);
     if (!lines) return;
     for (const base::Assignment& line : *lines) {
         const bool is_setting = line.name == "HAMSTER_FLAGS" || find_setting(line.name) != nullptr;
@@ -210,21 +210,21 @@ std::vector<std::string> warnings_of_check(const Args& args, const Terminal& ter
 }
 
 std::string checked_text(const CheckedConfig& checked) {
-    std::vector<InForce> rows{{"SETTING", "", "VALUE", "", "FROM"}};
-    for (const InForce& row : checked.settings) {
+    std::vector<EffectiveSetting> rows{{"SETTING", "", "VALUE", "", "FROM"}};
+    for (const EffectiveSetting& row : checked.settings) {
         if (row.source == "default" && (row.value.empty() || row.value == "false")) continue;
-        rows.push_back({row.name, "", shown_text(row.value), "",
-                        row.from.empty() ? row.source : shown_text(row.from)});
+        rows.push_back({row.name, "", escape_for_display(row.value), "",
+                        row.from.empty() ? row.source : escape_for_display(row.from)});
     }
     std::size_t names = 0;
     std::size_t values = 0;
-    for (const InForce& row : rows) {
+    for (const EffectiveSetting& row : rows) {
         names = std::max(names, row.name.size());
         values = std::max(values, std::min<std::size_t>(row.value.size(), 40));
     }
-    std::string text =
-        fmt::format("File: {}\n\n", checked.file.empty() ? "none" : shown_text(checked.file));
-    for (const InForce& row : rows) {
+    std::string text = fmt::format(
+        "File: {}\n\n", checked.file.empty() ? "none" : escape_for_display(checked.file));
+    for (const EffectiveSetting& row : rows) {
         text += fmt::format("{:<{}}  {:<{}}  {}\n", row.name, names, row.value, values, row.from);
     }
     if (!checked.warnings.empty()) text += "\n";
@@ -244,13 +244,13 @@ int run_config_check(const Args& args, Terminal& terminal) {
     }
     const CheckedConfig checked{
         verdict.has_value(), verdict ? "" : verdict.error().context, args.sources->path(),
-        settings_in_force(args, options, args.is_on("json")), warnings_of_check(args, terminal)};
+        effective_settings(args, options, args.is_on("json")), warnings_of_check(args, terminal)};
     show(args, terminal, admin::to_json(checked), checked_text(checked));
     terminal.out.flush();
     return verdict ? kExitOk : report_error(terminal, verdict.error(), kExitUsage);
 }
 
-constexpr std::string_view kConfigCheckLesson =
+constexpr std::string_view kConfigCheckLongHelp =
     "It takes the flags of `serve`, and reads the same variables and the same file. Secrets are\n"
     "hidden. It opens no port and does not touch the store, so the node may run meanwhile.\n"
     "The exit code is 2 if `serve` would refuse these settings.\n";
@@ -268,7 +268,7 @@ std::span<const Verb> config_verbs() {
                            "Show the settings of serve, and where each comes from",
                            flags,
                            run_config_check,
-                           kConfigCheckLesson,
+                           kConfigCheckLongHelp,
                            Role::kNode};
     return {&verb, 1};
 }

@@ -1,9 +1,9 @@
 // confirm-move: the store that is asked takes the place of the one that it was copied from.
 #include <string>
 
-#include "admin/ops/copies.h"
+#include "admin/ops/store_copies.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
-#include "cli/question.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -25,12 +25,12 @@ int run_confirm_move(const Args& args, Terminal& terminal) {
         "removed.\nAfter a restore, first check the objects and set the later locks again.\nKeys "
         "and users that were revoked after the backup have access again: block them.\nIs "
         "every other store from the same files stopped for good? [y/N] ";
-    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
     return ask_and_show(args, terminal, admin::confirm_move, {}, confirmed_move_text);
 }
 
-constexpr Flag kConfirmMoveFlags[] = {kAskedNode, {"force", "", "do not ask", ""}, kJson};
-constexpr std::string_view kConfirmMoveLesson =
+constexpr Flag kConfirmMoveFlags[] = {kLocalNode, {"force", "", "do not ask", ""}, kJson};
+constexpr std::string_view kConfirmMoveLongHelp =
     "A store that runs from a copy of its data directory sends no replicas, events or audit files, "
     "and imports nothing.\nIts lifecycle rules rest, and it keeps shards that its metadata does "
     "not know.\nUse this command after you have moved or restored the directory, on any "
@@ -40,7 +40,7 @@ constexpr std::string_view kConfirmMoveLesson =
 
 constexpr Verb kConfirmMoveVerbs[] = {
     {"confirm-move", "", "Let a moved or restored store act as the original", kConfirmMoveFlags,
-     run_confirm_move, kConfirmMoveLesson},
+     run_confirm_move, kConfirmMoveLongHelp},
 };
 
 }  // namespace

@@ -9,11 +9,11 @@
 
 #include "admin/ops/disks/disks.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/disks/offline_replace.h"
 #include "cli/disks/paths.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/text/disk_text.h"
 #include "cli/text/layout_text.h"
 #include "cli/text/shown_text.h"
@@ -81,7 +81,7 @@ Result<void> wait_for_disk(const Args& args, Terminal& terminal, const std::stri
     std::string last;
     int equal_looks = 0;
     // The outcome says why it will not get there. Empty: it has.
-    const auto look = [&](ProgressLine& line) -> Look<std::string> {
+    const auto look = [&](ProgressLine& line) -> PollResult<std::string> {
         TRY_ASSIGN(const auto list, ask(args, admin::list_disks));
         if (!list.incomplete.empty()) return fail(Code::kInvalid, list.incomplete);
         const admin::DiskStatus* const disk = listed_disk(list, name);
@@ -98,7 +98,7 @@ Result<void> wait_for_disk(const Args& args, Terminal& terminal, const std::stri
         equal_looks = std::exchange(last, text) == text ? equal_looks + 1 : 0;
         // The shards of a dead disk cannot be rebuilt if other shards are damaged too.
         const bool may_be_stuck = disk->is_out() && equal_looks >= kLooksUntilHint;
-        line.show(shown_text(text) + std::string(may_be_stuck ? kHint : ""));
+        line.show(escape_for_display(text) + std::string(may_be_stuck ? kHint : ""));
         return std::nullopt;
     };
     TRY_ASSIGN(const std::string why_not, watch<std::string>(terminal, look));
@@ -174,7 +174,7 @@ int run_disk_replace(const Args& args, Terminal& terminal) {
     if (const std::string mixup = likely_mixup(args); !mixup.empty()) {
         terminal.err << "hamster: warning: " << mixup << "\n";
         if (::isatty(STDIN_FILENO) == 1 && !args.is_on("force") &&
-            !agrees("Replace the working disk? [y/N] ", "-force", terminal))
+            !confirm("Replace the working disk? [y/N] ", "-force", terminal))
             return kExitFailed;
     }
     const auto added = ask(args, admin::replace_disk,
@@ -208,7 +208,7 @@ int run_disk_drain(const Args& args, Terminal& terminal) {
         const std::string text = question_text({.node = answer->disk, .question = question});
         if (args.is_on("force")) {
             terminal.err << text << "y\n";
-        } else if (!agrees(text, "-force", terminal)) {
+        } else if (!confirm(text, "-force", terminal)) {
             return kExitFailed;
         }
         answer = ask(args, admin::drain_disk, {.disk = answer->disk_id, .agreed = true});
@@ -243,7 +243,7 @@ int run_disk_remove(const Args& args, Terminal& terminal) {
     auto answer = ask(args, admin::remove_disk,
                       {owner_in(args), disk_in(args), args.is_on("lost"), args.is_on("force")});
     if (answer && answer->question) {
-        if (!agrees(disk_loss_text(*answer), "-force", terminal)) return kExitFailed;
+        if (!confirm(disk_loss_text(*answer), "-force", terminal)) return kExitFailed;
         answer =
             ask(args, admin::remove_disk, {.disk = answer->disk_id, .lost = true, .agreed = true});
     }
@@ -253,7 +253,7 @@ int run_disk_remove(const Args& args, Terminal& terminal) {
         fmt::format(
             "{} is removed. If no other disk is at {}, take that path out of the node's settings.\n"
             "{}",
-            answer->disk, shown_text(answer->path),
+            answer->disk, escape_for_display(answer->path),
             args.is_on("lost") ? "`hamster objects -lost` lists what was lost with it."
                                : "Erase the disk before you give it away."));
 }
@@ -276,24 +276,24 @@ constexpr Flag kMayShareDevice{
     .name = "same-device",
     .value = "",
     .help = "take it although it is on the device of another disk, or of the system",
-    .fallback = "",
-    .needs_socket = true};
+    .default_value = "",
+    .socket_only_error = true};
 
 constexpr Flag kDiskListFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"node", "NAME", "only of this node", ""},
     {"free", "", "show the empty disks that are mounted at one node, and can be added", ""},
     kJson};
-constexpr std::string_view kDiskListLesson =
+constexpr std::string_view kDiskListLongHelp =
     "HEALTH is what the node says of the device, and STATE is its part in the layout.\n"
     "Other commands take a DISK as n1/d3, as d3, by its path or by its id.\n";
-constexpr Flag kDiskAddFlags[] = {kAskedNode, kOwnerOfDisk, kMayShareDevice, kJson};
-constexpr std::string_view kDiskAddLesson =
+constexpr Flag kDiskAddFlags[] = {kLocalNode, kOwnerOfDisk, kMayShareDevice, kJson};
+constexpr std::string_view kDiskAddLongHelp =
     "Mount the disk first. PATH is an empty directory on it, which the node's user owns.\n"
     "Disks can differ in size. Shards move to the new disk while clients go on.\n\n"
     "With -endpoint, or for another node, PATH must be one of `hamster disk list -free`.\n"
     "/mnt/disk{5...8} adds four. With -json, each disk gets a line.\n";
-constexpr Flag kDiskReplaceFlags[] = {kAskedNode,
+constexpr Flag kDiskReplaceFlags[] = {kLocalNode,
                                       kOwnerOfDisk,
                                       kMayShareDevice,
                                       kNoWait,
@@ -301,7 +301,7 @@ constexpr Flag kDiskReplaceFlags[] = {kAskedNode,
                                       kFastDir,
                                       {"force", "", "do not ask", ""},
                                       kJson};
-constexpr std::string_view kDiskReplaceLesson =
+constexpr std::string_view kDiskReplaceLongHelp =
     "PATH is the new disk, as for `disk add`. Leave it out if you have mounted the new disk\n"
     "where the old one was. The new disk gets the shards of the old one, which is then removed.\n"
     "If the old disk still works, keep it in the machine until then.\n\n"
@@ -309,31 +309,31 @@ constexpr std::string_view kDiskReplaceLesson =
     "then works on the stopped node, and asks first. Without a settings file, give it the same\n"
     "-disks and -fast-dir as `serve`.\n";
 constexpr Flag kDiskDrainFlags[] = {
-    kAskedNode,
+    kLocalNode,
     kOwnerOfDisk,
     {"force", "", "do not ask before objects get another profile, or survive less", ""},
     kNoWait,
     {"wait", "", "wait until the disk can be removed, as it does without -no-wait", ""},
     kJson};
-constexpr std::string_view kDiskDrainLesson =
+constexpr std::string_view kDiskDrainLongHelp =
     "The disk gives its shards to the others. Those of a dead disk are calculated anew.\n"
     "If the others are too few for the profile, the command asks before it takes a smaller one.\n"
     "You can interrupt and repeat it; `hamster disk undrain` cancels the drain.\n";
-constexpr Flag kDiskUndrainFlags[] = {kAskedNode, kOwnerOfDisk, kJson};
+constexpr Flag kDiskUndrainFlags[] = {kLocalNode, kOwnerOfDisk, kJson};
 constexpr Flag kDiskRemoveFlags[] = {
-    kAskedNode,
+    kLocalNode,
     kOwnerOfDisk,
     {.name = "lost",
      .value = "",
      .help = "the disk never comes back: give up the data that only it has (asks first)",
-     .fallback = "",
-     .needs_socket = true},
+     .default_value = "",
+     .socket_only_error = true},
     {"force", "", "with -lost: do not ask", ""},
     kJson};
-constexpr std::string_view kDiskRemoveLesson =
+constexpr std::string_view kDiskRemoveLongHelp =
     "`hamster disk list` must show the disk as drained or rebuilt. Use -lost only if more disks\n"
     "are dead than the objects survive, and this one cannot be read any more.\n";
-constexpr std::string_view kAcceptDiskLesson =
+constexpr std::string_view kAcceptDiskLongHelp =
     "A disk is degraded while it is much slower than usual, or reports errors. When it is well\n"
     "again, that ends by itself. Use this command if you have moved its data to a slower disk on\n"
     "purpose, or have repaired the cause of the errors. The node forgets the errors, and learns\n"
@@ -343,18 +343,18 @@ constexpr std::string_view kAcceptDiskLesson =
 
 constexpr Verb kDiskVerbs[] = {
     {"disk list", "", "Show the disks of all nodes, and how they are", kDiskListFlags,
-     run_disk_list, kDiskListLesson},
+     run_disk_list, kDiskListLongHelp},
     {"disk add", "PATH...", "Give a running node another disk", kDiskAddFlags, run_disk_add,
-     kDiskAddLesson},
+     kDiskAddLongHelp},
     {"disk replace", "DISK [PATH]", "Put a new disk in the place of a dead or old one",
-     kDiskReplaceFlags, run_disk_replace, kDiskReplaceLesson},
+     kDiskReplaceFlags, run_disk_replace, kDiskReplaceLongHelp},
     {"disk drain", "DISK", "Move all shards off a disk, to remove it", kDiskDrainFlags,
-     run_disk_drain, kDiskDrainLesson},
+     run_disk_drain, kDiskDrainLongHelp},
     {"disk undrain", "DISK", "Cancel the drain of a disk", kDiskUndrainFlags, run_disk_undrain},
     {"disk remove", "DISK", "Take a disk out of its node for good", kDiskRemoveFlags,
-     run_disk_remove, kDiskRemoveLesson},
+     run_disk_remove, kDiskRemoveLongHelp},
     {"accept-disk", "[DISK]", "Take a disk as healthy, as it is now", kClientFlags, run_accept_disk,
-     kAcceptDiskLesson},
+     kAcceptDiskLongHelp},
 };
 
 }  // namespace

@@ -66,14 +66,14 @@ int run_encrypt(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kEncryptFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"existing", "", "encrypt the objects that are there, too. You can interrupt and repeat this",
      ""},
     {"no-wait", "", "with -existing: start it and return at once", ""},
     {"stop", "", "encrypt no more of the older objects", ""},
     {"off", "", "encrypt new objects only if a client or a bucket asks for it", ""},
     kJson};
-constexpr std::string_view kEncryptLesson =
+constexpr std::string_view kEncryptLongHelp =
     "All new objects of the cluster are encrypted from then on, as if each client had asked for "
     "AES256. Clients\nneed no key and no change.\n\n"
     "-existing reads each older object and stores it again, encrypted; clients go first. Objects "
@@ -83,7 +83,7 @@ constexpr std::string_view kEncryptLesson =
 
 constexpr Verb kEncryptVerbs[] = {
     {"encrypt", "", "Encrypt all objects of the cluster", kEncryptFlags, run_encrypt,
-     kEncryptLesson},
+     kEncryptLongHelp},
 };
 
 }  // namespace

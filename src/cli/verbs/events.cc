@@ -79,7 +79,7 @@ class FeedFollower {
 
     // While the node is away: an answer without news.
     Result<Reply<admin::Events>> next(admin::EventsRequest request) {
-        const auto earliest_again = std::chrono::steady_clock::now() + kLookEvery;
+        const auto earliest_again = std::chrono::steady_clock::now() + kPollEvery;
         request.wait_seconds = kFollowWaitSeconds;
         auto events = ask(*args_, admin::read_events, request);
         if (!events && events.error().code == Code::kDenied) return events;
@@ -108,7 +108,7 @@ int run_events(const Args& args, Terminal& terminal) {
     auto events = ask(args, admin::read_events, *request);
     if (events && events->bucket_exists == false) {
         terminal.err << fmt::format("hamster: warning: there is no bucket {} now\n",
-                                    shown_text(request->bucket));
+                                    escape_for_display(request->bucket));
     }
     request->from_now = false;
     FeedFollower follower(&args, &terminal);
@@ -126,14 +126,14 @@ int run_events(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kEventsFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"bucket", "BUCKET", "only the records of this bucket", ""},
     with_choices("now", {"from", "SEQUENCE",
                          "begin with this record, or `now`. Else with the oldest one", ""}),
     {"watch", "", "do not end: wait for new records, also while the node restarts", ""},
     {"json", "", "print one JSON object on each line", ""}};
 
-constexpr std::string_view kEventsLesson =
+constexpr std::string_view kEventsLongHelp =
     "Every change has a record with a sequence number. All nodes give the same records.\n"
     "\n"
     "  hamster events -bucket photos -from now -watch\n"
@@ -146,7 +146,7 @@ constexpr std::string_view kEventsLesson =
 
 constexpr Verb kEventsVerbs[] = {
     {"events", "", "Print all changes in their order, or follow them", kEventsFlags, run_events,
-     kEventsLesson},
+     kEventsLongHelp},
 };
 
 }  // namespace

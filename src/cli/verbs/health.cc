@@ -51,7 +51,7 @@ class HealthProbe {
     static Result<std::string> verdict(const Result<http::Answer>& answer) {
         if (!answer) return std::unexpected(answer.error());
         const unsigned status = answer->head.status;
-        const std::string text = shown_text(base::without_blanks(answer->body));
+        const std::string text = escape_for_display(base::trim_whitespace(answer->body));
         if (status == 200 && (text == "ok" || text.starts_with("ready"))) return text;
         if (status == 503) return fail(Code::kUnavailable, text);
         return fail(
@@ -115,7 +115,7 @@ int run_health(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kHealthFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"live", "", "ask whether the node is alive (/healthz), not whether it is ready (/readyz)", ""},
     with_choices("none", {"admin", "ADDRESS", "the admin address, as `serve` has it", ""}),
     {"s3", "ADDRESS", "the S3 address, as `serve` has it: the admin address follows from it",
@@ -124,14 +124,14 @@ constexpr Flag kHealthFlags[] = {
     {"timeout", "TIME", "how long to wait for the answer", "5s"},
     kJson,
 };
-constexpr std::string_view kHealthLesson =
+constexpr std::string_view kHealthLongHelp =
     "For health checks of containers. The exit code is 0 for yes, and 1 for all else. It needs no\n"
     "key. It reads the variables and the file as `serve` does, and asks the socket in the data\n"
     "directory. While a node starts or waits for its peers, only its admin address answers.\n";
 
 constexpr Verb kHealthVerbs[] = {
     {"health", "", "Say whether the node on this machine is ready", kHealthFlags, run_health,
-     kHealthLesson, Role::kProbe},
+     kHealthLongHelp, Role::kProbe},
 };
 
 }  // namespace

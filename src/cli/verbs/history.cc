@@ -1,13 +1,12 @@
 // history: lists, restores or discards what only a second history of the metadata has.
-#include "admin/ops/history.h"
-
 #include <algorithm>
 #include <string>
 
+#include "admin/ops/second_history.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/text/record_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -19,18 +18,18 @@ namespace {
 using HistoryReply = Reply<admin::HistoryAnswer>;
 
 std::string history_version_line(const admin::HistoryVersion& one) {
-    std::string line = fmt::format("  {}/{}  {}", one.bucket, shown_text(one.key),
+    std::string line = fmt::format("  {}/{}  {}", one.bucket, escape_for_display(one.key),
                                    one.kind == "object" ? base::bytes_text(one.size) : one.kind);
-    if (!one.version_id.empty()) line += "  version " + shown_text(one.version_id);
+    if (!one.version_id.empty()) line += "  version " + escape_for_display(one.version_id);
     if (one.to_bucket != one.bucket) line += "  -> " + one.to_bucket;
-    return line + (one.error.empty() ? "" : "  FAILED: " + shown_text(one.error)) + "\n";
+    return line + (one.error.empty() ? "" : "  FAILED: " + escape_for_display(one.error)) + "\n";
 }
 
 std::string history_report_text(const admin::HistoryReport& history) {
     const auto rest = [](std::uint64_t all, std::size_t listed) {
         return all > listed ? fmt::format("  and {} more\n", all - listed) : "";
     };
-    std::string text = fmt::format("{}: {}.\n", shown_text(history.path), history.summary);
+    std::string text = fmt::format("{}: {}.\n", escape_for_display(history.path), history.summary);
     for (const admin::HistoryVersion& one : history.versions) text += history_version_line(one);
     text += rest(history.version_count, history.versions.size());
     if (history.changes.empty()) return text;
@@ -45,7 +44,7 @@ std::string history_answer_text(const admin::HistoryAnswer& answer) {
         text += history_report_text(one) + "\n";
     for (const admin::HistoryNotice& one : answer.elsewhere) {
         text += fmt::format("{} has a second history in {}: run this command there.\n", one.node,
-                            shown_text(one.path));
+                            escape_for_display(one.path));
     }
     if (std::ranges::all_of(answer.histories, &admin::HistoryReport::is_settled))
         return text + "No second history waits on this node.";
@@ -58,7 +57,7 @@ Result<HistoryReply> work_on_history(const Args& args, Terminal& terminal,
                                      admin::ResolveRequest request) {
     TRY(ask(args, admin::resolve_history, std::move(request)));
     int looks = 0;
-    return watch<HistoryReply>(terminal, [&](ProgressLine& line) -> Look<HistoryReply> {
+    return watch<HistoryReply>(terminal, [&](ProgressLine& line) -> PollResult<HistoryReply> {
         TRY_ASSIGN(HistoryReply reply, ask(args, admin::resolve_history));
         if (!reply.working) return reply;
         if (++looks > 2)
@@ -86,7 +85,7 @@ int run_history(const Args& args, Terminal& terminal) {
         if (!discards || !waits(one)) continue;
         const std::string question =
             history_report_text(one) + "Give this up for good? Its shards will be removed. [y/N] ";
-        if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+        if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
         reply = work_on_history(args, terminal, {"discard", one.path});
         if (!reply) return report_failure(terminal, reply.error());
     }
@@ -103,7 +102,7 @@ constexpr Flag kHistoryFlags[] = {
     {"path", "PATH", "only the history at this path, as the list shows it", ""},
     {"force", "", "do not ask", ""},
     kJson};
-constexpr std::string_view kHistoryLesson =
+constexpr std::string_view kHistoryLongHelp =
     "A second history is metadata with changes that the store lacks. It turns up when disks or "
     "nodes return after a\nrecovery, or after an old image has taken writes. Run this on the node "
     "that the alarm second_history names.\n\n-restore replaces and hides nothing. A version gets "
@@ -114,7 +113,7 @@ constexpr std::string_view kHistoryLesson =
 
 constexpr Verb kHistoryVerbs[] = {
     {"history", "", "List or bring back what only a second history has", kHistoryFlags, run_history,
-     kHistoryLesson},
+     kHistoryLongHelp},
 };
 
 }  // namespace

@@ -19,10 +19,10 @@
 #include "base/encoding.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -93,7 +93,7 @@ Result<void> check_import_flags(const Args& args) {
 Result<admin::BeginImportRequest> import_request(const Args& args, const Terminal& terminal) {
     const auto variable = [&terminal](const char* name) {
         const char* const value = terminal.env(name);
-        return value == nullptr ? std::string() : std::string(base::without_blanks(value));
+        return value == nullptr ? std::string() : std::string(base::trim_whitespace(value));
     };
     admin::BeginImportRequest request{
         .url = args.at("from"),
@@ -121,7 +121,7 @@ Result<admin::BeginImportRequest> import_request(const Args& args, const Termina
     TRY(admin::check_import_request(request));
     // A report that is there stays until the new one is written.
     if (const auto path = args.value("report"); path && !std::ofstream(*path, std::ios::app)) {
-        return fail(Code::kInvalid, "cannot write the report to " + shown_text(*path));
+        return fail(Code::kInvalid, "cannot write the report to " + escape_for_display(*path));
     }
     return request;
 }
@@ -136,15 +136,16 @@ Result<std::string> read_iam_file(const std::string& path) {
         file.read(piece.data(), piece.size());
         bytes.append(piece.data(), static_cast<std::size_t>(file.gcount()));
     }
-    if (!file.eof() && !file) return fail(Code::kInvalid, "cannot read " + shown_text(path));
+    if (!file.eof() && !file)
+        return fail(Code::kInvalid, "cannot read " + escape_for_display(path));
     if (!bytes.starts_with("PK")) {
-        return fail(Code::kInvalid, shown_text(path) +
+        return fail(Code::kInvalid, escape_for_display(path) +
                                         " is not the ZIP file that `mc admin cluster iam export` "
                                         "writes");
     }
     if (bytes.size() > most) {
         return fail(Code::kInvalid, fmt::format("{} is too large: a node takes at most {}",
-                                                shown_text(path), base::bytes_text(most)));
+                                                escape_for_display(path), base::bytes_text(most)));
     }
     return base::base64_encode(base::as_bytes(bytes));
 }
@@ -208,7 +209,7 @@ Result<void> save_import_report(const Args& args, const admin::ImportJob& job,
     file.close();
     if (file) return {};
     return fail(Code::kIo, fmt::format("cannot write {}. `hamster import report` prints the report",
-                                       shown_text(path)));
+                                       escape_for_display(path)));
 }
 
 int exit_code_of_import(const admin::ImportJob& job, const std::optional<admin::ImportRoom>& room) {
@@ -260,7 +261,7 @@ Result<void> print_import(const Args& args, std::ostream& out, const admin::Impo
                 "No lifecycle rule acts on {} until an import completes it, or: hamster import "
                 "wake "
                 "{} {}\n",
-                shown_text(bucket.name), shell_word(bucket.name), flags_of_node(args));
+                escape_for_display(bucket.name), shell_word(bucket.name), flags_of_node(args));
         }));
     }
     out << fmt::format("The whole report: hamster import report -number {} {}\n", job.number,
@@ -285,7 +286,7 @@ int show_import(const Args& args, Terminal& terminal, const ImportReply& state) 
 
 Result<ImportReply> follow_import(const Args& args, Terminal& terminal, std::uint64_t number) {
     bool has_warned = false;
-    return watch<ImportReply>(terminal, [&](ProgressLine& line) -> Look<ImportReply> {
+    return watch<ImportReply>(terminal, [&](ProgressLine& line) -> PollResult<ImportReply> {
         TRY_ASSIGN(const ImportReply state, ask(args, admin::get_import, {.number = number}));
         if (!state.job || !state.job->is_running()) {
             line.clear();
@@ -335,7 +336,7 @@ Result<std::uint64_t> agree_on_removals(const Args& args, Terminal& terminal,
                        flags_of_node(args))
         << std::flush;
     if (args.is_on("force") ||
-        agrees(fmt::format("Remove {} here for good? [y/N] ", amount), "-force", terminal))
+        confirm(fmt::format("Remove {} here for good? [y/N] ", amount), "-force", terminal))
         return job.number;
     return fail(Code::kConflict, "no version was copied or removed");
 }
@@ -465,17 +466,17 @@ int run_import_set(const Args& args, Terminal& terminal) {
 }
 
 int run_import_wake(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::wake_lifecycle, {.bucket = args.operands()[0]},
+    return ask_and_show(args, terminal, admin::resume_lifecycle, {.bucket = args.operands()[0]},
                         done_text);
 }
 
 constexpr Flag kImportFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"from", "URL", "the S3 address of the other store", ""},
     {.name = "bucket",
      .value = "NAME",
      .help = "only this bucket; may be given several times. Else all",
-     .fallback = "",
+     .default_value = "",
      .repeats = true},
     {"iam", "FILE", "users, keys and policies: the ZIP of `mc admin cluster iam export`", ""},
     {"dry-run", "", "only show what is there, what cannot be kept, and whether it fits", ""},
@@ -485,7 +486,7 @@ constexpr Flag kImportFlags[] = {
     {.name = "accept",
      .value = "KIND",
      .help = "a difference that may stay, as the report names it; may be repeated",
-     .fallback = "",
+     .default_value = "",
      .repeats = true},
     {"fetch-back", "", "from a copy of the bucket: take only purged versions and lost bytes", ""},
     rate_flag(false),
@@ -499,11 +500,11 @@ constexpr Flag kImportFlags[] = {
     kJson};
 constexpr Flag kImportNumber{"number", "N", "this import. Else the newest", ""};
 constexpr Flag kImportStatusFlags[] = {
-    kAskedNode, kImportNumber, {"watch", "", "show its progress until it ends", ""}, kJson};
-constexpr Flag kImportSetFlags[] = {kAskedNode, rate_flag(true), kJson};
-constexpr Flag kImportReportFlags[] = {kAskedNode, kImportNumber, kJson};
+    kLocalNode, kImportNumber, {"watch", "", "show its progress until it ends", ""}, kJson};
+constexpr Flag kImportSetFlags[] = {kLocalNode, rate_flag(true), kJson};
+constexpr Flag kImportReportFlags[] = {kLocalNode, kImportNumber, kJson};
 
-constexpr std::string_view kImportLesson =
+constexpr std::string_view kImportLongHelp =
     "Copies every version with its id, date, ETag, tags and locks, and the settings of the\n"
     "buckets. The other store is only read. Run it again to fetch what has changed.\n\n"
     "  export HAMSTER_SOURCE_ACCESS_KEY_ID=... HAMSTER_SOURCE_SECRET_ACCESS_KEY=...\n"
@@ -518,7 +519,7 @@ constexpr std::string_view kImportLesson =
 
 constexpr Verb kImportVerbs[] = {
     {"import", "", "Copy buckets with all versions, and users, from another store", kImportFlags,
-     run_import, kImportLesson},
+     run_import, kImportLongHelp},
     {"import status", "", "Show how far the import is, or how it ended", kImportStatusFlags,
      run_import_status, "The exit code is that of `hamster import`, and 0 while it is running.\n"},
     {"import list", "", "List the last imports", kClientFlags, run_import_list},

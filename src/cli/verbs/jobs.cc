@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/shown_text.h"
+#include "base/display_escape.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/metrics/figures.h"
@@ -23,21 +23,21 @@ std::string jobs_table(const std::vector<admin::JobStatus>& jobs) {
         figures::Row row{job.subject.empty() ? job.name : job.name + " " + job.subject, job.node,
                          job.state, job.progress,
                          job.seconds_left ? base::duration_text(*job.seconds_left) : ""};
-        for (std::string& cell : row) cell = base::shown_text(cell);
+        for (std::string& cell : row) cell = base::escape_for_display(cell);
         rows.push_back(std::move(row));
     }
     const std::vector<std::string> lines = figures::aligned(rows, rows.front().size());
     std::string text = lines.front();
     for (std::size_t i = 0; i < jobs.size(); ++i) {
         text += "\n" + lines[i + 1];
-        if (!jobs[i].note.empty()) text += "\n    " + base::shown_text(jobs[i].note);
+        if (!jobs[i].note.empty()) text += "\n    " + base::escape_for_display(jobs[i].note);
     }
     return text;
 }
 
 std::string jobs_text(const admin::JobList& list, bool shows_all) {
-    std::string text = base::shown_text(list.summary);
-    for (const std::string& doubt : list.not_known) text += "\n" + base::shown_text(doubt);
+    std::string text = base::escape_for_display(list.summary);
+    for (const std::string& doubt : list.not_known) text += "\n" + base::escape_for_display(doubt);
     std::vector<admin::JobStatus> shown = list.jobs;
     std::erase_if(shown, [=](const auto& job) { return !shows_all && job.state == "idle"; });
     if (!shown.empty()) text += "\n\n" + jobs_table(shown);
@@ -58,18 +58,18 @@ int run_jobs(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kJobsFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"all", "", "also show idle jobs, and the chores that keep a node going", ""},
     {"node", "NAME", "show only the jobs of this node", ""},
     kJson};
-constexpr std::string_view kJobsLesson =
+constexpr std::string_view kJobsLongHelp =
     "Jobs are repair, moves, scrub, import, replication and all other background\n"
     "work. A line below a job says why it waits or fails. A job that should advance\n"
     "and does not is `stalled`, and `hamster status` has an alarm for it.\n";
 
 constexpr Verb kJobsVerbs[] = {
     {"jobs", "", "Show background work: how far it is, and why it waits", kJobsFlags, run_jobs,
-     kJobsLesson},
+     kJobsLongHelp},
 };
 
 }  // namespace

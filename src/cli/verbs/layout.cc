@@ -8,11 +8,11 @@
 #include <thread>
 
 #include "admin/ops/status.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/reencoding.h"
 #include "cli/text/backup_text.h"
 #include "cli/text/layout_text.h"
@@ -37,7 +37,7 @@ std::string reencoding_in(const admin::LeaderView& cluster) {
 
 enum class DrainEnd : std::uint8_t { kDrained, kCancelled };
 
-Look<DrainEnd> look_at_drain(const Args& args, ProgressLine& line) {
+PollResult<DrainEnd> look_at_drain(const Args& args, ProgressLine& line) {
     TRY_ASSIGN(const auto status, ask(args, admin::get_status));
     if (!status.cluster) return fail(Code::kInvalid, "no cluster");
     if (!status.cluster->view) return fail(Code::kInvalid, status.cluster->error.value_or(""));
@@ -81,7 +81,7 @@ int run_drain(const Args& args, Terminal& terminal) {
             answer->warning);
     }
     if (answer && answer->question) {
-        if (!agrees(question_text(*answer), "-force", terminal)) return kExitFailed;
+        if (!confirm(question_text(*answer), "-force", terminal)) return kExitFailed;
         wanted.agreed = true;
         answer = ask(args, admin::drain_node, wanted);
     }
@@ -196,7 +196,7 @@ int run_remove(const Args& args, Terminal& terminal) {
     admin::RemoveRequest wanted{.node = args.operands()[0], .lost = is_lost, .agreed = is_forced};
     auto answer = ask(args, admin::remove_node, wanted);
     if (answer && answer->lost && answer->lost->question) {
-        if (!agrees(loss_text(*answer->lost), "-force", terminal)) return kExitFailed;
+        if (!confirm(loss_text(*answer->lost), "-force", terminal)) return kExitFailed;
         wanted.agreed = true;
         answer = ask(args, admin::remove_node, wanted);
     }
@@ -211,15 +211,15 @@ int run_remove(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kRemoveFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {.name = "lost",
      .value = "",
      .help = "the node never comes back: give up the data that only it has (asks first)",
-     .fallback = "",
-     .needs_socket = true},
+     .default_value = "",
+     .socket_only_error = true},
     {"force", "", "with -lost: do not ask", ""},
     kJson};
-constexpr std::string_view kRemoveLesson =
+constexpr std::string_view kRemoveLongHelp =
     "Drain the node first, and wait until `hamster status` says that it can be removed: until then "
     "its "
     "shards may\nbe needed. To use the machine again, start it with an empty data directory "
@@ -229,12 +229,12 @@ constexpr std::string_view kRemoveLesson =
     "have too few\nshards for some objects, the drain waits for the node. Use -lost when it will "
     "never come back.\n";
 constexpr Flag kDrainFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"force", "", "do not ask before objects are stored again in a smaller profile", ""},
     {"wait", "", "wait until the node can be removed. You can interrupt and repeat this", ""},
     {"no-wait", "", "return at once, as it does without -wait", ""},
     kJson};
-constexpr std::string_view kDrainLesson =
+constexpr std::string_view kDrainLongHelp =
     "The node gives its shards to the other nodes and takes no new ones. Meanwhile it serves "
     "clients, and all\nobjects stay as safe as before. You can also drain a node that is down.\n\n"
     "If the other nodes are too few for the storage profile, all objects are first stored again in "
@@ -242,17 +242,17 @@ constexpr std::string_view kDrainLesson =
     "smaller\nprofile. The command asks before that; -force answers yes. `hamster status` shows "
     "the progress, and\n`hamster undrain` cancels the drain.\n\n"
     "  hamster drain n3 -data-dir D -wait && hamster remove n3 -data-dir D\n";
-constexpr std::string_view kUndrainLesson =
+constexpr std::string_view kUndrainLongHelp =
     "The node keeps its shards, gets back those that it gave away, and takes new ones.\n";
 constexpr Flag kOptimizeFlags[] = {
-    kAskedNode, kNoWait, {"stop", "", "stop the work; what is done stays done", ""}, kJson};
-constexpr std::string_view kOptimizeLesson =
+    kLocalNode, kNoWait, {"stop", "", "stop the work; what is done stays done", ""}, kJson};
+constexpr std::string_view kOptimizeLongHelp =
     "Objects keep the profile that they were stored with, also when the cluster has grown. This "
     "command stores\nolder objects again in the profile of new ones. It reads and writes each of "
     "them; clients go first. Objects\nkeep their version ids, ETags and dates. If you interrupt "
     "the "
     "command, the cluster goes on with the work; run\nit again to see the progress.\n";
-constexpr std::string_view kSetProfileLesson =
+constexpr std::string_view kSetProfileLongHelp =
     "PROFILE is k+m: k data shards and m parity shards, each on another disk. `auto` follows\n"
     "the disks and hosts that there are; `hamster plan` says what it would choose.\n"
     "  1+0   1 disk    100 % of the capacity is usable, no disk may be lost\n"
@@ -270,14 +270,14 @@ constexpr std::string_view kSetProfileLesson =
 
 constexpr Verb kLayoutVerbs[] = {
     {"drain", "NODE", "Move all shards off a node, to remove it", kDrainFlags, run_drain,
-     kDrainLesson},
-    {"undrain", "NODE", "Cancel a drain", kClientFlags, run_undrain, kUndrainLesson},
+     kDrainLongHelp},
+    {"undrain", "NODE", "Cancel a drain", kClientFlags, run_undrain, kUndrainLongHelp},
     {"optimize", "", "Store older objects again in the profile of new ones", kOptimizeFlags,
-     run_optimize, kOptimizeLesson},
+     run_optimize, kOptimizeLongHelp},
     {"set-profile", "PROFILE", "Choose into how many shards objects are cut", kClientFlags,
-     run_set_profile, kSetProfileLesson},
+     run_set_profile, kSetProfileLongHelp},
     {"remove", "NODE", "Take a node out of the cluster for good", kRemoveFlags, run_remove,
-     kRemoveLesson},
+     kRemoveLongHelp},
 };
 
 }  // namespace

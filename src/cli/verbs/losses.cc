@@ -17,9 +17,9 @@
 #include "admin/ops/unsafe_objects.h"
 #include "base/encoding.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/text/loss_records.h"
 #include "cli/verbs.h"
 #include "crypto/key.h"
@@ -39,7 +39,7 @@ admin::VersionName named_version(const Args& args) {
 
 // In base64.
 Result<std::string> read_clients_key(const std::string& path) {
-    TRY_ASSIGN(std::string text, runtime::real::read_saved_file(path, 1024));
+    TRY_ASSIGN(std::string text, runtime::real::read_raw_file(path, 1024));
     if (text.size() == crypto::Key256::kSize) return base::base64_encode(base::as_bytes(text));
     text.erase(text.find_last_not_of("\r\n ") + 1);
     if (base::base64_decode(text).value_or("").size() == crypto::Key256::kSize) return text;
@@ -177,7 +177,7 @@ int run_accept_loss(const Args& args, Terminal& terminal) {
                                       : std::vector<admin::VersionName>(1, named_version(args));
     if (!versions) return report_failure(terminal, versions.error());
     const bool must_ask = !versions->empty() && !args.is_on("force");
-    if (must_ask && !agrees(loss_question(*versions), "-force", terminal)) return kExitFailed;
+    if (must_ask && !confirm(loss_question(*versions), "-force", terminal)) return kExitFailed;
     return accept_losses(args, *versions, terminal);
 }
 
@@ -188,7 +188,7 @@ constexpr Flag kPutBackFlags[] = {
     {"version-id", "ID", "as `hamster objects -lost` shows it; it may be `null`", "", true},
     {"sse-c-key-file", "FILE", "for a version with SSE-C: its key, 32 bytes, raw or in base64", ""},
     kJson};
-constexpr std::string_view kPutBackLesson =
+constexpr std::string_view kPutBackLongHelp =
     "FILE holds the whole object, as a client would download it. Hamster compares it with all "
     "digests of the version\nand with every shard that is left. If anything differs, it says what, "
     "and changes nothing. Otherwise it stores\nthe lost parts again. The version keeps its id, its "
@@ -208,7 +208,7 @@ constexpr Flag kAcceptLossFlags[] = {
     {"all", "", "all versions that are lost now, instead of one", ""},
     {"force", "", "do not ask", ""},
     kJson};
-constexpr std::string_view kAcceptLossLesson =
+constexpr std::string_view kAcceptLossLongHelp =
     "For a lost version of which you have no copy. The alarm about it ends. `can-stop`, drains, "
     "replacements and\nre-encoding no longer wait for it. This is recorded for good: see `hamster "
     "objects -lost`.\n\n"
@@ -223,9 +223,9 @@ constexpr std::string_view kAcceptLossLesson =
 
 constexpr Verb kLossVerbs[] = {
     {"put-back", "FILE", "Put a lost version back, from a copy of it", kPutBackFlags, run_put_back,
-     kPutBackLesson},
+     kPutBackLongHelp},
     {"accept-loss", "", "Go on without a lost version, and end its alarm", kAcceptLossFlags,
-     run_accept_loss, kAcceptLossLesson},
+     run_accept_loss, kAcceptLossLongHelp},
 };
 
 }  // namespace

@@ -145,7 +145,7 @@ runtime::Task<int> hold(const Offline* offline, bool is_held, bool as_json, Term
 }
 
 int run_hold_level(const Args& args, Terminal& terminal) {
-    return work_beside(args, terminal, [&](const Offline* offline) {
+    return run_without_opening_disks(args, terminal, [&](const Offline* offline) {
         return hold(offline, !args.is_on("off"), args.is_on("json"), &terminal);
     });
 }
@@ -157,7 +157,7 @@ int run_transfer_leadership(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kCanStopFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"node", "NAME", "the node that you want to stop", ""},
     {"host", "NAME", "or a host: all its nodes at once", ""},
     {"zone", "NAME", "or a zone: all its nodes at once", ""},
@@ -166,10 +166,10 @@ constexpr Flag kCanStopFlags[] = {
     {"delay", "TIME", "let this time pass first: in a stop hook, for balancers to turn away", ""},
     kJson};
 constexpr Flag kTransferFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"to", "NAME", "the voter that becomes the leader; else the leader chooses", ""},
     kJson};
-constexpr std::string_view kCanStopLesson =
+constexpr std::string_view kCanStopLongHelp =
     "The leader asks all nodes now. Exit code 0: you can stop it, and the others keep "
     "serving all reads and writes.\nExit code 1: do not stop it; the reason is printed. In "
     "scripts:\n"
@@ -180,7 +180,7 @@ constexpr std::string_view kCanStopLesson =
     "leader.\n";
 constexpr Flag kHoldLevelFlags[] = {
     kDataDir, kFurtherDisks, {"off", "", "let the level rise again", ""}, kJson};
-constexpr std::string_view kHoldLevelLesson =
+constexpr std::string_view kHoldLevelLongHelp =
     "When all nodes run a new release, the level of the cluster rises. After that, no node can go "
     "back to the\nrelease before. To keep that possible, run this command on one node before you "
     "upgrade the last one. It\nworks on the data directory, also while the node runs. `hamster "
@@ -188,9 +188,9 @@ constexpr std::string_view kHoldLevelLesson =
 
 constexpr Verb kMaintenanceVerbs[] = {
     {"can-stop", "", "Say whether you can stop a node, a host or a zone safely", kCanStopFlags,
-     run_can_stop, kCanStopLesson},
+     run_can_stop, kCanStopLongHelp},
     {"hold-level", "", "Keep it possible to go back to the release before", kHoldLevelFlags,
-     run_hold_level, kHoldLevelLesson},
+     run_hold_level, kHoldLevelLongHelp},
     {"transfer-leadership", "", "Make another voter the leader", kTransferFlags,
      run_transfer_leadership},
 };

@@ -24,7 +24,7 @@ namespace {
 constexpr int kMaxLockedLooks = 15;
 
 std::string name_of(const admin::MasterKeyInfo& key) {
-    return key.name.empty() ? "(the cluster's own)" : shown_text(key.name);
+    return key.name.empty() ? "(the cluster's own)" : escape_for_display(key.name);
 }
 
 bool is_newest_locked(const admin::MasterKeyInfo& key) { return key.locked_version == key.version; }
@@ -74,13 +74,14 @@ int rotate(const Args& args, Terminal& terminal, const std::string& name) {
         return kExitOk;
     }
     RotationWatch rotation(args.is_on("lost"));
-    const auto done = watch<RotationEnd>(terminal, [&](ProgressLine& line) -> Look<RotationEnd> {
-        TRY_ASSIGN(const auto list, ask(args, admin::list_master_keys));
-        for (const admin::MasterKeyInfo& key : list.keys) {
-            if (key.name == name) return rotation.look(key, line);
-        }
-        return fail(Code::kNotFound, "the key is gone");
-    });
+    const auto done =
+        watch<RotationEnd>(terminal, [&](ProgressLine& line) -> PollResult<RotationEnd> {
+            TRY_ASSIGN(const auto list, ask(args, admin::list_master_keys));
+            for (const admin::MasterKeyInfo& key : list.keys) {
+                if (key.name == name) return rotation.look(key, line);
+            }
+            return fail(Code::kNotFound, "the key is gone");
+        });
     if (!done) return report_failure(terminal, done.error());
     if (!done->locked.empty()) {
         return report_failure(
@@ -140,7 +141,7 @@ std::string master_keys_text(const admin::MasterKeyList& list) {
         text += fmt::format("{:<20} {:<8} version {} of {}, for {} stored bodies", name_of(key),
                             state_of_key(key), key.version, key.created, key.objects);
         if (key.kept_by != "cluster.secret") {
-            text += ", protected by the " + shown_text(key.kept_by);
+            text += ", protected by the " + escape_for_display(key.kept_by);
         }
         if (key.rotating) {
             text += fmt::format("; {} still need the version before", key.waiting);
@@ -148,7 +149,7 @@ std::string master_keys_text(const admin::MasterKeyList& list) {
         if (key.needs_old_master_key) text += "; needs -old-master-key";
         if (!key.locked.empty()) {
             text += fmt::format("\n    LOCKED for {} stored bodies: {}", key.locked_objects,
-                                shown_text(key.locked));
+                                escape_for_display(key.locked));
         }
     }
     return text;
@@ -159,15 +160,15 @@ int run_kms_list(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kRotateKeyFlags[] = {
-    kAskedNode,
+    kLocalNode,
     kNoWait,
     {.name = "lost",
      .value = "",
      .help = "the old master key is lost for good: go on without it, and delete nothing",
-     .fallback = "",
-     .needs_socket = true},
+     .default_value = "",
+     .socket_only_error = true},
     kJson};
-constexpr std::string_view kRotateLesson =
+constexpr std::string_view kRotateLongHelp =
     "Every encrypted object has a key of its own, which a master key protects. This command makes "
     "a "
     "new master\nkey. The cluster then protects the keys of all objects with it; the objects "
@@ -175,25 +176,25 @@ constexpr std::string_view kRotateLesson =
     "deleted. Clients notice nothing.\n\nIf you interrupt the command, the cluster goes on with "
     "the "
     "work. `hamster kms key list` shows how far it is.\n";
-constexpr std::string_view kKmsLesson =
+constexpr std::string_view kKmsLongHelp =
     "Clients name the key: aws s3 cp FILE s3://BUCKET/ --sse aws:kms --sse-kms-key-id NAME\n";
-constexpr std::string_view kDisableLesson =
+constexpr std::string_view kDisableLongHelp =
     "Objects that are encrypted with the key cannot be read or written until you enable it "
     "again.\n";
 
 constexpr Verb kKmsVerbs[] = {
     {"kms key create", "NAME", "Make a key with which clients can encrypt objects", kClientFlags,
-     run_kms_create, kKmsLesson},
+     run_kms_create, kKmsLongHelp},
     {"kms key list", "", "List the keys, and how much they encrypt", kClientFlags, run_kms_list},
     {"kms key rotate", "NAME", "Replace a key everywhere by a new one", kRotateKeyFlags,
-     run_kms_rotate, kRotateLesson},
+     run_kms_rotate, kRotateLongHelp},
     {"kms key disable", "NAME", "Refuse to use a key", kClientFlags, run_kms_disable,
-     kDisableLesson},
+     kDisableLongHelp},
     {"kms key enable", "NAME", "Use a key again", kClientFlags, run_kms_enable},
 };
 constexpr Verb kRotateKeyVerbs[] = {
     {"rotate-key", "", "Replace the key of the cluster everywhere by a new one", kRotateKeyFlags,
-     run_rotate_key, kRotateLesson},
+     run_rotate_key, kRotateLongHelp},
 };
 
 }  // namespace

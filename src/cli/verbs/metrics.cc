@@ -35,7 +35,7 @@ Result<void> check_any_answer(const std::vector<admin::AskedNode>& nodes) {
     if (nodes.size() != 1) return {};
     const admin::AskedNode& node = nodes.front();
     if (!node.silent) return {};
-    return fail(Code::kInvalid, shown_text(fmt::format("{}: {}", node.name, *node.silent)));
+    return fail(Code::kInvalid, escape_for_display(fmt::format("{}: {}", node.name, *node.silent)));
 }
 
 int run_metrics_history(const Args& args, Terminal& terminal) {
@@ -92,13 +92,13 @@ int run_metrics(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kMetricsFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"all", "", "list all metrics instead of the summary", ""},
     {"name", "TEXT", "list those with this in their names; several are separated by commas", ""},
     {"node", "NAME", "list only the values of this node", ""},
     {"history", "TIME", "draw the main series of the last TIME, from 1m to 24h", ""},
     kJson};
-constexpr std::string_view kMetricsLesson =
+constexpr std::string_view kMetricsLongHelp =
     "Any node answers for the whole cluster, also without a leader. A node that is down is named, "
     "and is\nmissing from the totals. Counters begin at 0 when a node starts. -json prints all "
     "metrics, each with\nits type, its total and the value of each node.\n\n"
@@ -107,7 +107,7 @@ constexpr std::string_view kMetricsLesson =
 
 constexpr Verb kMetricsVerbs[] = {
     {"metrics", "", "Show the metrics of the cluster, or their last day", kMetricsFlags,
-     run_metrics, kMetricsLesson},
+     run_metrics, kMetricsLongHelp},
 };
 
 }  // namespace

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "cli/config/sources.h"
+#include "cli/confirm.h"
 #include "cli/disks/paths.h"
 #include "cli/key_wrappers.h"
 #include "cli/offline.h"
-#include "cli/question.h"
 #include "cli/serve_options.h"
 #include "cli/test_settings.h"
 #include "cli/verbs.h"
@@ -77,7 +77,7 @@ int run_init(const Args& args, Terminal& terminal) {
     auto wrappers = first_key_wrappers(args, terminal, &random);
     if (!wrappers) return report_error(terminal, wrappers.error(), kExitUsage);
     described->key_wrappers = std::move(*wrappers);
-    return work_on(args, Absent::kCreate, terminal, [&](const Offline* offline) {
+    return run_with_open_disks(args, Absent::kCreate, terminal, [&](const Offline* offline) {
         described->disks = offline->disks;
         return init(offline->world, std::move(*described), &args, &terminal);
     });
@@ -93,18 +93,18 @@ int run_join(const Args& args, Terminal& terminal) {
     described->key_wrappers =
         first_key_wrappers(args, terminal, &random).value_or(crypto::KeyWrappers{});
     described->replaces = args.value("replaces").value_or("");
-    described->accepts_less = args.is_on("accept-less-redundancy");
+    described->accepts_less_redundancy = args.is_on("accept-less-redundancy");
     bool would_survive_less = false;
     const auto attempt = [&](const Offline* offline) {
         described->disks = offline->disks;
         return join(offline->world, *described, args.at("token"), &args, &terminal,
                     &would_survive_less);
     };
-    const int code = work_on(args, Absent::kCreate, terminal, attempt);
+    const int code = run_with_open_disks(args, Absent::kCreate, terminal, attempt);
     if (!would_survive_less || ::isatty(STDIN_FILENO) != 1) return code;
-    if (!agrees("Join all the same? [y/N] ", "-accept-less-redundancy", terminal)) return code;
-    described->accepts_less = true;
-    return work_on(args, Absent::kCreate, terminal, attempt);
+    if (!confirm("Join all the same? [y/N] ", "-accept-less-redundancy", terminal)) return code;
+    described->accepts_less_redundancy = true;
+    return run_with_open_disks(args, Absent::kCreate, terminal, attempt);
 }
 
 constexpr Flag only_flag(Flag flag) {
@@ -308,7 +308,7 @@ constexpr Flag kServeFlags[] = {
                ""}),
 };
 
-constexpr std::string_view kServeLesson =
+constexpr std::string_view kServeLongHelp =
     "Each setting comes from the first of these that has it:\n"
     "  1. the flag        -log-level debug\n"
     "  2. the variable    HAMSTER_LOG_LEVEL=debug\n"
@@ -324,7 +324,7 @@ constexpr std::string_view kServeLesson =
 
 constexpr Verb kNodeVerbs[] = {
     {"init", "", "Make a data directory for a new node", kInitFlags, run_init, "", Role::kNode},
-    {"serve", "", "Run the node", kServeFlags, run_serve, kServeLesson, Role::kNode},
+    {"serve", "", "Run the node", kServeFlags, run_serve, kServeLongHelp, Role::kNode},
     {"join", "", "Make a data directory for a node of an existing cluster", kJoinFlags, run_join,
      "", Role::kNode},
 };

@@ -21,7 +21,8 @@ namespace {
 std::string line_of(const admin::UnsafeObject& object) {
     // What is lost is named by its version id, whatever that is.
     const bool names_version = object.version_id != "null" || object.state == "lost";
-    return fmt::format("{:<12} {}/{}{}{}\n", object.state, object.bucket, shown_text(object.key),
+    return fmt::format("{:<12} {}/{}{}{}\n", object.state, object.bucket,
+                       escape_for_display(object.key),
                        names_version ? "  version " + object.version_id : "",
                        object.accepted ? "  accepted " + *object.accepted : "");
 }
@@ -81,11 +82,11 @@ int run_objects(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kObjectsFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"at-risk", "", "only those that can be read, but survive no further failure", ""},
     {"lost", "", "only those that cannot be read", ""},
     kJson};
-constexpr std::string_view kObjectsLesson =
+constexpr std::string_view kObjectsLongHelp =
     "Each line is a version of an object and its state:\n"
     "  at-risk      it can be read, but not after one more node or disk has failed\n"
     "  unavailable  it cannot be read until nodes or disks are back, or damaged shards are "
@@ -102,7 +103,7 @@ constexpr std::string_view kObjectsLesson =
 
 constexpr Verb kObjectsVerbs[] = {
     {"objects", "", "List objects that are at risk or lost", kObjectsFlags, run_objects,
-     kObjectsLesson},
+     kObjectsLongHelp},
 };
 
 }  // namespace

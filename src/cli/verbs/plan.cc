@@ -13,7 +13,7 @@ namespace hamster::cli {
 namespace {
 
 Result<planning::DiskPlan> asked_disk_plan(const Args& args) {
-    planning::Question question;
+    planning::PlanRequest question;
     for (const std::string& operand : args.operands()) {
         TRY_ASSIGN(planning::HostDisks disks, planning::parse_host(operand));
         question.hosts.push_back(std::move(disks));
@@ -59,13 +59,13 @@ constexpr Flag kDiskPlanFlags[] = {
     with_choices("auto", {"profile", "K+M", "as for `set-profile`", "auto"}),
     {"add", "SIZES", "the sizes to try for one more disk. Else those that are there", ""},
     kJson};
-constexpr std::string_view kDiskPlanLesson =
+constexpr std::string_view kDiskPlanLongHelp =
     "DISKS are the sizes in one host, with commas: 4TB,4TB,8TB, or 2x4TB,8TB. A space begins the\n"
     "next host. TB counts by 1000, as disks are sold; T and TiB count by 1024.\n";
 
 constexpr Verb kDiskPlanVerbs[] = {
     {"plan", "DISKS...", "Say what some disks would hold and survive", kDiskPlanFlags,
-     run_disk_plan, kDiskPlanLesson},
+     run_disk_plan, kDiskPlanLongHelp},
 };
 
 }  // namespace

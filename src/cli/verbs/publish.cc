@@ -6,8 +6,8 @@
 #include <ostream>
 #include <string>
 
+#include "cli/confirm.h"
 #include "cli/control_client.h"
-#include "cli/question.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -44,7 +44,7 @@ int run_publish(const Args& args, Terminal& terminal) {
                                   .index = args.value("index"),
                                   .error_document = args.value("error-document")};
     if (request.error_document == "none") request.error_document = "";
-    if (args.was_said("single-page")) request.single_page = args.is_on("single-page");
+    if (args.was_set("single-page")) request.single_page = args.is_on("single-page");
     const bool is_dry_run = args.is_on("dry-run");
     bool has_asked = false;
     if (!is_dry_run && !args.is_on("force")) {
@@ -53,7 +53,7 @@ int run_publish(const Args& args, Terminal& terminal) {
         has_asked = !preview->changes.empty();
         const std::string question =
             fmt::format("After this:\n{}Go on? [y/N] ", publication_details(*preview));
-        if (has_asked && !agrees(question, "-force", terminal)) return kExitFailed;
+        if (has_asked && !confirm(question, "-force", terminal)) return kExitFailed;
         const auto again = ask(args, admin::publish_bucket, request);
         if (!again) return report_failure(terminal, again.error());
         if (publication_gist(*again) != publication_gist(*preview)) {
@@ -72,7 +72,7 @@ int run_publish(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kPublishFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"index", "NAME", "the page of each folder; at first index.html", ""},
     with_choices("none", {"error-document", "KEY", "the page for what is missing, or none", ""}),
     {"single-page", "", "show the index for every missing page", ""},

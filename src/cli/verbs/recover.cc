@@ -29,7 +29,7 @@ namespace hamster::cli {
 
 namespace {
 
-using node::Awaited;
+using node::AwaitedMember;
 using node::RecoveryPlan;
 
 struct Wanted {
@@ -75,15 +75,15 @@ std::string source_text(const RecoveryPlan& plan, const Wanted& wanted) {
                                     "this one since, stop here, and recover on one of them.\n");
 }
 
-std::string has_text(const Awaited& other) {
+std::string has_text(const AwaitedMember& other) {
     switch (other.has) {
-        case Awaited::Has::kNoAnswer:
+        case AwaitedMember::Has::kNoAnswer:
             return "does not answer";
-        case Awaited::Has::kNoMetadata:
+        case AwaitedMember::Has::kNoMetadata:
             return "answers, and has no metadata";
-        case Awaited::Has::kOlder:
+        case AwaitedMember::Has::kOlder:
             return fmt::format("answers, and has nothing newer (entry {})", other.log_index);
-        case Awaited::Has::kNewer:
+        case AwaitedMember::Has::kNewer:
             break;
     }
     return fmt::format("answers, and has NEWER metadata (entry {})", other.log_index);
@@ -96,11 +96,11 @@ std::string others_text(const RecoveryPlan& plan) {
         "days later:\n";
     std::vector<std::string> newer;
     bool is_any_silent = false;
-    for (const Awaited& other : plan.others) {
+    for (const AwaitedMember& other : plan.others) {
         text += fmt::format("  {:<16} {:<22} {}\n", other.node.name(), other.node.address(),
                             has_text(other));
-        if (other.has == Awaited::Has::kNewer) newer.push_back(other.node.name());
-        is_any_silent |= other.has == Awaited::Has::kNoAnswer;
+        if (other.has == AwaitedMember::Has::kNewer) newer.push_back(other.node.name());
+        is_any_silent |= other.has == AwaitedMember::Has::kNoAnswer;
     }
     if (!newer.empty()) {
         text += fmt::format(
@@ -307,7 +307,7 @@ int run_recover(const Args& args, Terminal& terminal) {
                 {Code::kInvalid, "run -lost-disks first, without -from, -rejoin or -drop-unknown"},
                 kExitUsage);
         }
-        return work_beside(args, terminal, [&](const Offline* offline) {
+        return run_without_opening_disks(args, terminal, [&](const Offline* offline) {
             return go_on_without_disks(offline, wanted, &terminal);
         });
     }
@@ -315,12 +315,14 @@ int run_recover(const Args& args, Terminal& terminal) {
     if (!wanted.backup.empty() && !drops) backup = read_as_owner(wanted.data_dir, wanted.backup);
     if (!backup) return report_error(terminal, backup.error());
     wanted.readable = backup->path;
-    const int code = work_on(args, Absent::kRefuse, terminal, [&](const Offline* offline) {
-        runtime::World* const world = offline->world;
-        wanted.options.disks = offline->disks;
-        if (rejoins) return rejoin(world, wanted, &terminal);
-        return drops ? drop_unknown(world, wanted, &terminal) : recover(world, wanted, &terminal);
-    });
+    const int code =
+        run_with_open_disks(args, Absent::kRefuse, terminal, [&](const Offline* offline) {
+            runtime::World* const world = offline->world;
+            wanted.options.disks = offline->disks;
+            if (rejoins) return rejoin(world, wanted, &terminal);
+            return drops ? drop_unknown(world, wanted, &terminal)
+                         : recover(world, wanted, &terminal);
+        });
     std::error_code ignored;
     if (!backup->copies.empty()) std::filesystem::remove_all(backup->copies, ignored);
     return code;
@@ -342,7 +344,7 @@ constexpr Flag kRecoverFlags[] = {
     {kMasterKeyFile.name, "FILE", "as for `serve`", ""},
     {kMasterKeyCommand.name, "PROGRAM", "as for `serve`", ""},
     {kMasterKeyVault.name, "URL", "as for `serve`", ""}};
-constexpr std::string_view kRecoverLesson =
+constexpr std::string_view kRecoverLongHelp =
     "For a cluster that has lost most of its voters for good, and for metadata that is damaged or "
     "missing\neverywhere. This node goes on with the metadata that it has, or with a backup. Stop "
     "it first, and let the\nother nodes run: the command asks them whether they have newer "
@@ -352,7 +354,7 @@ constexpr std::string_view kRecoverLesson =
 
 constexpr Verb kRecoverVerbs[] = {
     {"recover", "", "Go on without what is lost for good (last resort)", kRecoverFlags, run_recover,
-     kRecoverLesson},
+     kRecoverLongHelp},
 };
 
 }  // namespace

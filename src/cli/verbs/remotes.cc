@@ -79,7 +79,8 @@ int run_remote_save(const Args& args, Terminal& terminal, bool is_new) {
     const auto text_of = [&](const admin::SavedRemote& saved) {
         std::string text = fmt::format("remote  {}\nurl     {}", saved.name, saved.shown_url);
         if (!saved.warning.empty()) {
-            text += "\n\nWARNING: it is saved, but a test has failed: " + shown_text(saved.warning);
+            text += "\n\nWARNING: it is saved, but a test has failed: " +
+                    escape_for_display(saved.warning);
         }
         if (!is_new) return text;
         return text +
@@ -103,15 +104,17 @@ std::string remote_list_text(const admin::RemoteList& list) {
     for (const admin::RemoteInfo& remote : list.remotes) {
         text += fmt::format(
             "{}{}\n  url    {}{}{}{}\n  key    {}\n  limit  {}\n  links  {}",
-            text.empty() ? "" : "\n\n", shown_text(remote.name), shown_text(remote.url),
-            remote.region.empty() ? "" : ", region " + shown_text(remote.region),
+            text.empty() ? "" : "\n\n", escape_for_display(remote.name),
+            escape_for_display(remote.url),
+            remote.region.empty() ? "" : ", region " + escape_for_display(remote.region),
             remote.virtual_hosted ? ", virtual-hosted" : "",
-            remote.has_ca ? ", trusts a CA of its own" : "", shown_text(remote.access_key_id),
+            remote.has_ca ? ", trusts a CA of its own" : "",
+            escape_for_display(remote.access_key_id),
             remote.bytes_per_second == 0 ? "none"
                                          : base::bytes_text(remote.bytes_per_second) + "/s",
             remote.links);
         if (!remote.accepted.empty())
-            text += shown_text(
+            text += escape_for_display(
                 fmt::format("; accepted differences: {}", fmt::join(remote.accepted, ", ")));
     }
     return text.empty() ? "There are no remotes. `hamster remote add NAME URL` makes one." : text;
@@ -132,9 +135,9 @@ constexpr Flag kRemoteAccept{"accept", "LIST",
                              "differences that are no faults from now on, or none", ""};
 constexpr Flag kRemoteHosted{"virtual-hosted", "", "put the bucket into the name of the host", ""};
 
-constexpr Flag kRemoteAddFlags[] = {kAskedNode,       kRemoteRegion, kRemoteCa, kRemoteHosted,
+constexpr Flag kRemoteAddFlags[] = {kLocalNode,       kRemoteRegion, kRemoteCa, kRemoteHosted,
                                     rate_flag(false), kRemoteAccept, kJson};
-constexpr Flag kRemoteSetFlags[] = {kAskedNode,
+constexpr Flag kRemoteSetFlags[] = {kLocalNode,
                                     {"url", "URL", "the new address; it needs -keys", ""},
                                     {"keys", "", "take a new key pair from the two variables", ""},
                                     kRemoteRegion,
@@ -146,7 +149,7 @@ constexpr Flag kRemoteSetFlags[] = {kAskedNode,
                                     kRemoteAccept,
                                     kJson};
 
-constexpr std::string_view kRemoteAddLesson =
+constexpr std::string_view kRemoteAddLongHelp =
     "A remote is another Hamster, or any S3 store. Its key pair comes from two variables. The\n"
     "secret key is stored sealed, and is never shown again.\n"
     "\n"
@@ -156,7 +159,7 @@ constexpr std::string_view kRemoteAddLesson =
     "At another Hamster, `hamster replication accept BUCKET` makes the key pair.\n"
     "Temporary keys also need HAMSTER_REMOTE_SESSION_TOKEN. When they expire, replication waits\n"
     "for `hamster remote set NAME -keys`.\n";
-constexpr std::string_view kRemoteSetLesson =
+constexpr std::string_view kRemoteSetLongHelp =
     "What you do not name stays. The key pair does not follow the URL to another server: give it\n"
     "again with -keys, in HAMSTER_REMOTE_ACCESS_KEY_ID and HAMSTER_REMOTE_SECRET_ACCESS_KEY.\n"
     "\n"
@@ -165,10 +168,10 @@ constexpr std::string_view kRemoteSetLesson =
 
 constexpr Verb kVerbsOfRemotes[] = {
     {"remote add", "NAME URL", "Name another store to which buckets can be replicated",
-     kRemoteAddFlags, run_remote_add, kRemoteAddLesson},
+     kRemoteAddFlags, run_remote_add, kRemoteAddLongHelp},
     {"remote list", "", "List the remotes", kClientFlags, run_remote_list},
     {"remote set", "NAME", "Change a remote: its address, key pair or limit", kRemoteSetFlags,
-     run_remote_set, kRemoteSetLesson},
+     run_remote_set, kRemoteSetLongHelp},
     {"remote remove", "NAME", "Remove a remote that no bucket uses", kClientFlags,
      run_remote_remove},
 };

@@ -66,8 +66,9 @@ std::string replication_report_text(const admin::ReplicationReport& report) {
                                 *link.status.last_arrived);
         }
         for (const admin::UnreplicatedVersion& failed : link.failed_versions) {
-            text += fmt::format("  failed  {}  {}  {}\n", shown_text(failed.key),
-                                shown_text(failed.version_id), shown_text(failed.why));
+            text +=
+                fmt::format("  failed  {}  {}  {}\n", escape_for_display(failed.key),
+                            escape_for_display(failed.version_id), escape_for_display(failed.why));
         }
         if (link.status.failed > link.failed_versions.size()) {
             text += fmt::format("  failed  {} more\n",
@@ -76,7 +77,7 @@ std::string replication_report_text(const admin::ReplicationReport& report) {
     }
     for (const admin::ReceivingBucket& one : report.receiving) {
         text += fmt::format("{} takes replicas from the user {}; unlocks {}\n",
-                            shown_text(one.bucket), shown_text(one.consent.user),
+                            escape_for_display(one.bucket), escape_for_display(one.consent.user),
                             one.consent.unlocks ? "follow" : "do not follow");
     }
     if (text.empty()) return "Nothing is replicated. See `hamster help replication add`.";
@@ -95,7 +96,7 @@ Result<void> uncover_keys(const Args& args, const admin::LinkChoice& link,
     if (!args.is_on("uncover")) return {};
     for (const admin::LinkDifference& one : page.differences) {
         if (one.kind != "covers") continue;
-        TRY(ask(args, admin::mend_replication, admin::MendRequest{link, one.key}));
+        TRY(ask(args, admin::repair_replication, admin::MendRequest{link, one.key}));
     }
     return {};
 }
@@ -104,7 +105,7 @@ Result<void> uncover_keys(const Args& args, const admin::LinkChoice& link,
 Result<admin::LinkTotals> verify_one_link(const Args& args, Terminal& terminal,
                                           const admin::LinkStatus& link) {
     admin::LinkComparisonRequest request{.link = {link.bucket, link.remote, link.remote_bucket}};
-    const std::string name = shown_text(link.name());
+    const std::string name = escape_for_display(link.name());
     const bool is_json = args.is_on("json");
     ProgressLine progress(&terminal);
     admin::LinkTotals totals;
@@ -116,9 +117,9 @@ Result<admin::LinkTotals> verify_one_link(const Args& args, Terminal& terminal,
         if (is_json) show(args, terminal, page->as_sent, "");
         for (const admin::LinkDifference& one : page->differences) {
             if (is_json || !(one.matters() || args.is_on("all"))) continue;
-            terminal.out << fmt::format("{:10}  {}  {}  {}\n", shown_text(one.kind),
-                                        shown_text(one.key), shown_text(one.version_id),
-                                        shown_text(one.text));
+            terminal.out << fmt::format(
+                "{:10}  {}  {}  {}\n", escape_for_display(one.kind), escape_for_display(one.key),
+                escape_for_display(one.version_id), escape_for_display(one.text));
         }
         TRY(uncover_keys(args, request.link, *page));
         request.after = page->next;
@@ -202,29 +203,29 @@ int run_replication_accept(const Args& args, Terminal& terminal) {
 
 constexpr Flag kOnlyRemote{"remote", "REMOTE", "only the link to REMOTE, or to REMOTE/BUCKET", ""};
 constexpr Flag kReplicationAddFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"prefix", "PREFIX", "only the keys that begin with this", ""},
     {"markers", "", "copy delete markers too", ""},
     kJson};
-constexpr Flag kReplicationVerifyFlags[] = {kAskedNode,  kOnlyRemote,    kVerifyAll,
+constexpr Flag kReplicationVerifyFlags[] = {kLocalNode,  kOnlyRemote,    kVerifyAll,
                                             kVerifyMend, kVerifyUncover, kJson};
 constexpr Flag kReplicationSkipFlags[] = {
-    kAskedNode, kOnlyRemote, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
+    kLocalNode, kOnlyRemote, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
 constexpr Flag kReplicationAcceptFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"user", "NAME", "from this user; you give it the permissions", ""},
     {"unlocks", "", "let lifted holds and shortened GOVERNANCE retention follow", ""},
     {"off", "", "take no more replicas; those that are here stay", ""},
     kJson};
 
-constexpr std::string_view kReplicationAddLesson =
+constexpr std::string_view kReplicationAddLongHelp =
     "Both buckets need versioning. If the one at the remote has another name, say REMOTE/BUCKET.\n"
     "Versions that are there already are copied too. Deleting a version never follows.\n"
     "\n"
     "  hamster replication add photos far -markers -data-dir DIR\n"
     "\n"
     "If the remote is a Hamster, run `hamster replication accept photos` there first.\n";
-constexpr std::string_view kReplicationVerifyLesson =
+constexpr std::string_view kReplicationVerifyLongHelp =
     "The exit code is 0 only if clients get the same from both sides, but for what you have "
     "chosen.\n"
     "So it is 1 while versions wait or have failed. Older versions that only the remote has are "
@@ -232,28 +233,28 @@ constexpr std::string_view kReplicationVerifyLesson =
     "fault. -mend also puts back bytes that another Hamster has lost. Use -uncover only if this "
     "side\n"
     "is right: not after an attack or a recovery. With -json, each page is one line.\n";
-constexpr std::string_view kReplicationSkipLesson =
+constexpr std::string_view kReplicationSkipLongHelp =
     "`hamster replication status` names the failed versions. They are tried again and again, and\n"
     "lifecycle rules wait for them. One call gives up 1,000 of each link at most. The audit log\n"
     "records each of them.\n";
-constexpr std::string_view kReplicationAcceptLesson =
+constexpr std::string_view kReplicationAcceptLongHelp =
     "Run it at the site that receives. The bucket needs versioning. Without -user, the replicas\n"
     "come from the user `replication`. It is made the first time, and its key pair is shown once.\n"
     "It may only send replicas to the buckets that you have accepted.\n";
 
 constexpr Verb kReplicationVerbs[] = {
     {"replication add", "BUCKET REMOTE", "Keep a copy of a bucket at a remote",
-     kReplicationAddFlags, run_replication_add, kReplicationAddLesson},
+     kReplicationAddFlags, run_replication_add, kReplicationAddLongHelp},
     {"replication status", "[BUCKET]", "Show how far the copies are behind, and why", kClientFlags,
      run_replication_status},
     {"replication verify", "BUCKET", "Compare a bucket with its copies", kReplicationVerifyFlags,
-     run_replication_verify, kReplicationVerifyLesson},
+     run_replication_verify, kReplicationVerifyLongHelp},
     {"replication skip", "BUCKET", "Give up versions that cannot be copied", kReplicationSkipFlags,
-     run_replication_skip, kReplicationSkipLesson},
+     run_replication_skip, kReplicationSkipLongHelp},
     {"replication remove", "BUCKET REMOTE", "Copy a bucket to a remote no longer", kClientFlags,
      run_replication_remove},
     {"replication accept", "BUCKET", "Let a bucket take replicas from another Hamster",
-     kReplicationAcceptFlags, run_replication_accept, kReplicationAcceptLesson},
+     kReplicationAcceptFlags, run_replication_accept, kReplicationAcceptLongHelp},
 };
 
 }  // namespace
@@ -274,7 +275,7 @@ int verify_link(const Args& args, Terminal& terminal, const admin::LinkStatus& l
         return code;
     }
     if (!found.can_mend && (!compared || link.failed == 0)) return code;
-    const auto begun = ask(args, admin::mend_replication,
+    const auto begun = ask(args, admin::repair_replication,
                            {.link = {link.bucket, link.remote, link.remote_bucket}});
     if (!begun) return report_failure(terminal, begun.error());
     terminal.err << "The mending has begun; it sends no replicas. When `hamster replication "

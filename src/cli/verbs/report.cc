@@ -10,7 +10,7 @@
 #include <string>
 #include <system_error>
 
-#include "base/shown_text.h"
+#include "base/display_escape.h"
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/verbs.h"
@@ -78,11 +78,11 @@ int run_bug_report(const Args& args, Terminal& terminal) {
     }
     const auto written = write_bug_report(path, content);
     if (!written) return report_error(terminal, written.error());
-    std::string text = fmt::format("Wrote {}: {}, {}.\n", base::shown_text(path),
+    std::string text = fmt::format("Wrote {}: {}, {}.\n", base::escape_for_display(path),
                                    base::count_text(report->nodes.size(), "node"),
                                    base::bytes_text(content.size()));
     for (const std::string& what : report->missing)
-        text += fmt::format("It lacks {}.\n", base::shown_text(what));
+        text += fmt::format("It lacks {}.\n", base::escape_for_display(what));
     text +=
         "It holds no secrets and no names of objects. It does name nodes, addresses,\n"
         "paths, buckets and users: read it before you publish it.";
@@ -91,8 +91,8 @@ int run_bug_report(const Args& args, Terminal& terminal) {
                 text);
 }
 
-constexpr Flag kBugReportFlags[] = {kAskedNode, kJson};
-constexpr std::string_view kBugReportLesson =
+constexpr Flag kBugReportFlags[] = {kLocalNode, kJson};
+constexpr std::string_view kBugReportLongHelp =
     "The file has the versions, settings, status, jobs, metrics and last log lines of\n"
     "all nodes, as JSON. It has no secrets and no names of objects. Nothing is sent.\n"
     "Make it before you restart a node: the log lines come from its memory.\n\n"
@@ -100,7 +100,7 @@ constexpr std::string_view kBugReportLesson =
 
 constexpr Verb kBugReportVerbs[] = {
     {"report", "[FILE]", "Write one file for a bug report, about all nodes", kBugReportFlags,
-     run_bug_report, kBugReportLesson},
+     run_bug_report, kBugReportLongHelp},
 };
 
 }  // namespace

@@ -11,11 +11,11 @@
 
 #include "admin/wording/restores.h"
 #include "base/encoding.h"
-#include "base/moments.h"
+#include "base/time_input.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/text/restore_text.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -42,11 +42,11 @@ Result<void> check_restore_flags(const Args& args) {
     if (looks) return {};
     const std::string to = args.value("to").value_or("");
     constexpr std::uint64_t kAnyNowMs = std::uint64_t{1} << 42;  // the node knows the time
-    if (!base::parse_moment(to, kAnyNowMs)) {
-        return fail(
-            Code::kInvalid,
-            fmt::format("-to needs the time to go back to{}: {}",
-                        to.empty() ? "" : ", not \"" + shown_text(to) + "\"", base::kMomentForms));
+    if (!base::parse_point_in_time(to, kAnyNowMs)) {
+        return fail(Code::kInvalid,
+                    fmt::format("-to needs the time to go back to{}: {}",
+                                to.empty() ? "" : ", not \"" + escape_for_display(to) + "\"",
+                                base::kPointInTimeForms));
     }
     const std::string prefix = args.value("prefix").value_or("");
     // An empty variable in a script must not mean the whole bucket.
@@ -75,8 +75,8 @@ int follow_restore(const Args& args, Terminal& terminal, const admin::RestoreJob
         "  hamster restore {0} -watch {1}\n  hamster restore {0} -stop {1}\n",
         shell_word(begun.bucket), flags_of_node(args));
     if (args.is_on("no-wait")) return show_restore(args, terminal, begun);
-    const auto ended =
-        watch<admin::LastRestore>(terminal, [&](ProgressLine& line) -> Look<admin::LastRestore> {
+    const auto ended = watch<admin::LastRestore>(
+        terminal, [&](ProgressLine& line) -> PollResult<admin::LastRestore> {
             TRY_ASSIGN(const admin::LastRestore last,
                        ask(args, admin::get_restore, {.bucket = begun.bucket, .id = begun.id}));
             if (!last.restore || !last.restore->is_running()) return last;
@@ -140,7 +140,7 @@ Result<admin::RestorePreview> show_preview(const Args& args, Terminal& terminal,
     PreviewList list(args, &terminal);
     ProgressLine line(&terminal);
     admin::RestorePreview whole;
-    auto show_at = std::chrono::steady_clock::now() + kLookEvery;
+    auto show_at = std::chrono::steady_clock::now() + kPollEvery;
     do {
         const auto page = ask(args, admin::preview_restore, request);
         if (!page) line.end();
@@ -153,12 +153,12 @@ Result<admin::RestorePreview> show_preview(const Args& args, Terminal& terminal,
             return fail(Code::kNotFound,
                         fmt::format("no key of bucket {} begins with \"{}\". A prefix is the "
                                     "beginning of keys, without the bucket: reports/2026/",
-                                    request.bucket, shown_text(request.prefix)));
+                                    request.bucket, escape_for_display(request.prefix)));
         }
         list.add(*page);
         if (list.is_on() || std::chrono::steady_clock::now() < show_at) continue;
         line.show("looking: " + base::count_text(whole.counts.keys(), "key"));
-        show_at = std::chrono::steady_clock::now() + kLookEvery;
+        show_at = std::chrono::steady_clock::now() + kPollEvery;
     } while (request.after);
     line.end();
     list.end(request, whole);
@@ -168,8 +168,9 @@ Result<admin::RestorePreview> show_preview(const Args& args, Terminal& terminal,
 // "2h" is another time whenever it is typed.
 int join_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& running,
                  const admin::RestorePreviewRequest& wanted) {
-    const bool is_same_time = wanted.to == running.asked ||
-                              base::parse_moment(wanted.to, 0) == base::parse_moment(running.to, 0);
+    const bool is_same_time =
+        wanted.to == running.asked ||
+        base::parse_point_in_time(wanted.to, 0) == base::parse_point_in_time(running.to, 0);
     if (is_same_time && wanted.prefix == running.prefix) {
         terminal.err << fmt::format("This restore is running already, to {}.\n", running.to);
         return follow_restore(args, terminal, running);
@@ -208,7 +209,7 @@ int preview_and_restore(const Args& args, Terminal& terminal,
     const std::string question =
         fmt::format("Change {}? No version is removed, so you can undo it. [y/N] ",
                     base::count_text(whole->counts.changed(), "key"));
-    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
     const auto begun = ask(args, admin::begin_restore,
                            {.bucket = wanted.bucket,
                             .to = whole->to,
@@ -245,7 +246,7 @@ int run_restore(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kRestoreFlags[] = {
-    kAskedNode,
+    kLocalNode,
     with_choices(
         "now today yesterday",
         {"to", "TIME", "2026-11-22T14:30Z, or how long ago: 2h. Without a zone it is UTC", ""}),
@@ -257,7 +258,7 @@ constexpr Flag kRestoreFlags[] = {
     {"watch", "", "show the restore that is running, or the last one", ""},
     {"stop", "", "stop it; what is restored stays so", ""},
     kJson};
-constexpr std::string_view kRestoreLesson =
+constexpr std::string_view kRestoreLongHelp =
     "Brings a bucket with versioning back to a past moment, after ransomware or a wrong sync. "
     "Each key gets the\nversion of that time as a new version, or a delete marker if it did not "
     "exist then. No bytes are copied and no\nversion is removed, so a second restore undoes it. "
@@ -270,7 +271,7 @@ constexpr std::string_view kRestoreLesson =
 
 constexpr Verb kRestoreVerbs[] = {
     {"restore", "BUCKET", "Bring a bucket with versioning back to a past moment", kRestoreFlags,
-     run_restore, kRestoreLesson},
+     run_restore, kRestoreLongHelp},
 };
 
 }  // namespace

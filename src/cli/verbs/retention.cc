@@ -11,12 +11,12 @@
 #include <string>
 #include <vector>
 
-#include "admin/ops/locks.h"
+#include "admin/ops/object_lock.h"
 #include "admin/ops/status.h"
-#include "base/csv_text.h"
+#include "base/csv_field.h"
 #include "base/units.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
-#include "cli/question.h"
 #include "cli/text/loss_records.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -46,22 +46,22 @@ std::string version_line(const admin::LockedVersion& version) {
     }
     if (lock.empty()) lock = "legal hold is off";
     return fmt::format("{:<9} {}  version {}\n          {}\n", version.locked ? "locked" : "free",
-                       shown_text(version.key), version.version_id, lock);
+                       escape_for_display(version.key), version.version_id, lock);
 }
 
 std::string line_of_bypass(const admin::Bypass& bypass) {
     return fmt::format(
         "{} bypassed governance mode {} times, first at {}. The last time, at {}, {} "
         "{} of {}.\n",
-        shown_text(bypass.user), bypass.times, bypass.first.value_or("null"),
+        escape_for_display(bypass.user), bypass.times, bypass.first.value_or("null"),
         bypass.last.value_or("null"), bypass.last_action, bypass.last_version_id,
-        shown_text(bypass.last_key));
+        escape_for_display(bypass.last_key));
 }
 
 std::string rollback_text(const admin::Rollback& rollback) {
     return fmt::format("At {} the metadata went back to its state of {} (from a {} of node {}).\n",
                        rollback.time.value_or("null"), rollback.to.value_or("null"),
-                       rollback.source, shown_text(rollback.node));
+                       rollback.source, escape_for_display(rollback.node));
 }
 
 std::string outcome_of_rollback(const admin::Rollback& rollback) {
@@ -87,15 +87,15 @@ constexpr std::string_view kCsvHead =
 
 std::string csv_of(const admin::LockedVersion& version) {
     return fmt::format("version,{},{},{},{},{},{},{},{},{},{},,,,,\r\n",
-                       base::csv_text(version.key), version.version_id, version.latest,
+                       base::csv_field(version.key), version.version_id, version.latest,
                        version.size, version.locked, version.mode,
                        version.retain_until.value_or(""), version.retention_since.value_or(""),
                        version.legal_hold, version.legal_hold_since.value_or(""));
 }
 
 std::string csv_of_bypass(const admin::Bypass& bypass) {
-    return fmt::format("bypass,{},{},,,,,,,,,{},{},{},{},{}\r\n", base::csv_text(bypass.last_key),
-                       bypass.last_version_id, base::csv_text(bypass.user), bypass.times,
+    return fmt::format("bypass,{},{},,,,,,,,,{},{},{},{},{}\r\n", base::csv_field(bypass.last_key),
+                       bypass.last_version_id, base::csv_field(bypass.user), bypass.times,
                        bypass.first.value_or("null"), bypass.last.value_or("null"),
                        bypass.last_action);
 }
@@ -212,7 +212,7 @@ int run_retention_release(const Args& args, Terminal& terminal) {
             bucket);
         const std::string question =
             fmt::format("Have you set the missing locks again? Release {}? [y/N] ", bucket);
-        if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+        if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
         const auto shown = static_cast<std::uint32_t>(hold->rollbacks.size());
         const auto done = ask(args, admin::release_bucket, {.rollbacks = shown, .bucket = bucket});
         if (!done) return report_failure(terminal, done.error());
@@ -231,7 +231,7 @@ int run_accept_time(const Args& args, Terminal& terminal) {
         "If the clocks are right, locks can count this time, too; some may end at once.\n"
         "Is it {}? [y/N] ",
         time, base::duration_text(status->here.lock_seconds_behind), time);
-    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
     const auto accepted = ask(args, admin::accept_time, {.time = time});
     if (!accepted) return report_failure(terminal, accepted.error());
     return show(args, terminal, json::object{{"time", time}},
@@ -253,8 +253,9 @@ struct LocksDatedAhead {
                                      {"version_id", version.version_id},
                                      {"mode", version.mode},
                                      {"retain_until", until}});
-        text += fmt::format("\n  {}/{}  version {}  {} until {}", bucket, shown_text(version.key),
-                            version.version_id, version.mode, until);
+        text +=
+            fmt::format("\n  {}/{}  version {}  {} until {}", bucket,
+                        escape_for_display(version.key), version.version_id, version.mode, until);
     }
 };
 
@@ -297,7 +298,7 @@ int run_reset_dates(const Args& args, Terminal& terminal) {
         "If the clocks are behind, set them instead: new objects would expire too early.\n"
         "Is it {}? [y/N] ",
         time, base::duration_text(status->here.dates_seconds_ahead), time);
-    if (!args.is_on("force") && !agrees(question, "-force", terminal)) return kExitFailed;
+    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
     const auto reset = ask(args, admin::reset_dates, {.time = time});
     if (!reset) return report_failure(terminal, reset.error());
     auto locks = locks_dated_ahead(args, reset->lock_buckets);
@@ -315,24 +316,24 @@ int run_reset_dates(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kReportFlags[] = {
-    kAskedNode, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
-constexpr std::string_view kReportLesson =
+    kLocalNode, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
+constexpr std::string_view kReportLongHelp =
     "Lists every version of the bucket that has or had a retention or a legal hold: whether it is "
     "locked now, how,\nuntil when, and since when. Then it lists the users who bypassed governance "
     "mode. Times are in UTC.\n\nIn CSV, text that a spreadsheet would compute has an apostrophe in "
     "front.\n";
 constexpr Flag kAcceptFlags[] = {kDataDir, {"force", "", "do not ask", ""}, kJson};
-constexpr std::string_view kAcceptLesson =
+constexpr std::string_view kAcceptLongHelp =
     "Locks end by a time that no clock can set forward. When the clocks of the cluster leap, or "
     "all "
     "machines are\noff, locks do not count that time and last longer. `hamster status` shows "
     "it. If the clocks are right, this\ncommand makes locks count the missing time.\n";
-constexpr std::string_view kResetDatesLesson =
+constexpr std::string_view kResetDatesLongHelp =
     "Dates never go back by themselves. After a clock was ahead, new objects are still dated in "
     "the future, and\n`hamster status` shows the alarm dates_ahead. Put the clocks right, then run "
     "this on one node.\n\nExisting versions keep their dates, their order and their locks. The "
     "command lists the locks that the wrong\nclock has dated.\n";
-constexpr std::string_view kReleaseLesson =
+constexpr std::string_view kReleaseLongHelp =
     "Older metadata lacks the locks that were set since. So after `hamster recover` no version of "
     "a "
     "bucket with\nobject lock can be deleted. Set the missing locks again, then release the "
@@ -341,13 +342,13 @@ constexpr std::string_view kReleaseLesson =
 
 constexpr Verb kRetentionVerbs[] = {
     {"retention report", "BUCKET", "List what is locked in a bucket, for auditors", kReportFlags,
-     run_retention_report, kReportLesson},
+     run_retention_report, kReportLongHelp},
     {"retention release", "BUCKET", "Let versions be deleted again after `recover`", kAcceptFlags,
-     run_retention_release, kReleaseLesson},
+     run_retention_release, kReleaseLongHelp},
     {"accept-time", "", "Let locks count time that the clocks leapt over", kAcceptFlags,
-     run_accept_time, kAcceptLesson},
+     run_accept_time, kAcceptLongHelp},
     {"reset-dates", "", "Set dates back after a clock was ahead", kAcceptFlags, run_reset_dates,
-     kResetDatesLesson},
+     kResetDatesLongHelp},
 };
 
 }  // namespace

@@ -49,7 +49,7 @@ int rotate_whole(const Args& args, Terminal& terminal, const RotationWords& word
         return kExitOk;
     }
     const auto done =
-        watch<admin::Nothing>(terminal, [&](ProgressLine& line) -> Look<admin::Nothing> {
+        watch<admin::Nothing>(terminal, [&](ProgressLine& line) -> PollResult<admin::Nothing> {
             TRY_ASSIGN(const auto rotation, ask(args, admin::get_rotation));
             if (rotation.what != words.what) return admin::Nothing{};
             line.show(progress_of(rotation));
@@ -67,8 +67,8 @@ int run_rotate_ca(const Args& args, Terminal& terminal) {
     return rotate_whole(args, terminal, kCaWords);
 }
 
-constexpr Flag kRotateFlags[] = {kAskedNode, kNoWait, kJson};
-constexpr std::string_view kRotateSecretLesson =
+constexpr Flag kRotateFlags[] = {kLocalNode, kNoWait, kJson};
+constexpr std::string_view kRotateSecretLongHelp =
     "The file cluster.secret is the key to the keys: with it, the metadata keeps the master keys "
     "of "
     "encrypted\nobjects, the secret keys of users and the key of the cluster's CA. This command "
@@ -79,7 +79,7 @@ constexpr std::string_view kRotateSecretLesson =
     "is known. Then also run\n`hamster rotate-key` and `hamster rotate-ca`, and give the users new "
     "keys.\n\nIf you interrupt the command, the cluster goes on with the work. Run it again to see "
     "the progress.\n";
-constexpr std::string_view kRotateCaLesson =
+constexpr std::string_view kRotateCaLongHelp =
     "The nodes of a cluster know each other by certificates, which the cluster's own CA issues. "
     "This command makes\na new CA and gives all nodes new certificates, while clients are served. "
     "Then the old ones are worthless: also\nthose of removed nodes, and copies that somebody has "
@@ -90,9 +90,9 @@ constexpr std::string_view kRotateCaLesson =
 
 constexpr Verb kRotationVerbs[] = {
     {"rotate-secret", "", "Replace cluster.secret on all nodes by a new one", kRotateFlags,
-     run_rotate_secret, kRotateSecretLesson},
+     run_rotate_secret, kRotateSecretLongHelp},
     {"rotate-ca", "", "Give all nodes new certificates, of a new CA", kRotateFlags, run_rotate_ca,
-     kRotateCaLesson},
+     kRotateCaLongHelp},
 };
 
 }  // namespace

@@ -80,8 +80,8 @@ int run_scrub(const Args& args, Terminal& terminal) {
     }
     std::uint64_t seen_uptime = 0;
     std::string unread;
-    const auto done =
-        watch<admin::NodeStatus>(terminal, [&](ProgressLine& line) -> Look<admin::NodeStatus> {
+    const auto done = watch<admin::NodeStatus>(
+        terminal, [&](ProgressLine& line) -> PollResult<admin::NodeStatus> {
             TRY_ASSIGN(const auto status, ask(args, admin::get_status));
             if (status.here.uptime_seconds < seen_uptime) return status.here;
             seen_uptime = status.here.uptime_seconds;
@@ -133,8 +133,8 @@ int run_scrub(const Args& args, Terminal& terminal) {
                 outcome_text(*done));
 }
 
-constexpr Flag kScrubFlags[] = {kAskedNode, kNoWait, kJson};
-constexpr std::string_view kScrubLesson =
+constexpr Flag kScrubFlags[] = {kLocalNode, kNoWait, kJson};
+constexpr std::string_view kScrubLongHelp =
     "Reads and verifies every shard of this node, its metadata store, and every copy of its\n"
     "metadata log, checkpoints and secrets. What is damaged is restored; the store of a node\n"
     "alone needs a restart for that. Each node scrubs by itself: shards once a week, the rest\n"
@@ -142,7 +142,7 @@ constexpr std::string_view kScrubLesson =
 
 constexpr Verb kScrubVerbs[] = {
     {"scrub", "", "Verify everything that is stored on this node", kScrubFlags, run_scrub,
-     kScrubLesson},
+     kScrubLongHelp},
 };
 
 }  // namespace

@@ -15,7 +15,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "cli/config/in_force.h"
+#include "cli/config/effective_settings.h"
 #include "cli/config/root_keys.h"
 #include "cli/config/warnings.h"
 #include "cli/disks/owners.h"
@@ -29,10 +29,10 @@
 #include "runtime/real/cgroup.h"
 #include "runtime/real/descriptors.h"
 #include "runtime/real/drives/devices.h"
-#include "runtime/real/kept_ports.h"
 #include "runtime/real/loops.h"
 #include "runtime/real/network.h"
-#include "runtime/real/supervisor.h"
+#include "runtime/real/retained_listen_sockets.h"
+#include "runtime/real/systemd_notifier.h"
 #include "runtime/stop.h"
 
 namespace hamster::cli {
@@ -44,7 +44,7 @@ namespace {
 
 // Used on the control loop only, where signals are delivered too.
 struct Serving {
-    runtime::real::Supervisor supervisor;
+    runtime::real::SystemdNotifier supervisor;
     std::unique_ptr<node::Service> service = nullptr;
     bool is_stop_asked = false;
     bool has_served = false;
@@ -55,7 +55,8 @@ struct Serving {
     FileWatch root_files = FileWatch();
     bool has_tls = false;
     FileWatch tls_files = FileWatch();
-    std::shared_ptr<runtime::real::KeptPorts> ports = std::make_shared<runtime::real::KeptPorts>();
+    std::shared_ptr<runtime::real::RetainedListenSockets> ports =
+        std::make_shared<runtime::real::RetainedListenSockets>();
     std::set<std::string> spare_sockets = {};
     std::function<void(const node::Options&)> on_ready = {};
 
@@ -109,7 +110,7 @@ struct Serving {
 
     void ask_to_stop() {
         is_stop_asked = true;
-        supervisor.say_stopping();
+        supervisor.notify_stopping();
         if (service) service->ask_to_stop();
     }
 };
@@ -151,7 +152,7 @@ void fit_to_process(node::Options* options) {
              most, options->max_connections);
 }
 
-void say_ready(const node::Options& options, Serving* serving, Terminal* terminal) {
+void notify_ready(const node::Options& options, Serving* serving, Terminal* terminal) {
     node::Node* const node = serving->running();
     const bool is_again = std::exchange(serving->has_served, true);
     if (serving->spare_sockets.empty()) claim_path(options.disks.paths.front());
@@ -170,7 +171,7 @@ void say_ready(const node::Options& options, Serving* serving, Terminal* termina
                   << (options.website_url.empty() ? "" : "websites: " + options.website_url + "\n")
                   << console_line(options) << (teaches ? first_commands(options) : "")
                   << std::flush;
-    serving->supervisor.say_ready(ready);
+    serving->supervisor.notify_ready(ready);
 }
 
 Task<Result<void>> check_paths(Loops* loops, const node::Options* options, bool makes_node) {
@@ -185,13 +186,13 @@ Task<Result<void>> check_paths(Loops* loops, const node::Options* options, bool 
         node::no_node_error("there is no data directory " + disks.paths.front()));
 }
 
-Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginning,
+Task<int> serve_main(Loops* loops, node::Options options, node::BootstrapOptions bootstrap,
                      Serving* serving, Terminal* terminal) {
-    auto checked = co_await check_paths(loops, &options, beginning.makes_node(options));
-    if (!checked) co_return report_error(*terminal, node::name_failed_disk(checked.error()));
+    auto checked = co_await check_paths(loops, &options, bootstrap.makes_node(options));
+    if (!checked) co_return report_error(*terminal, node::explain_disk_failure(checked.error()));
     if (serving->is_stop_asked) co_return kExitOk;
     options.on_waiting = [serving](const std::string& why, Reason) {
-        serving->supervisor.say_waiting(why);
+        serving->supervisor.notify_waiting(why);
     };
     options.on_removed = [serving] {
         serving->was_removed = true;
@@ -207,8 +208,8 @@ Task<int> serve_main(Loops* loops, node::Options options, node::Beginning beginn
         return runtime::real::check_mounted(path);
     };
     serving->service = node::Service::make(
-        std::move(process), options, std::move(beginning),
-        [&options, serving, terminal] { say_ready(options, serving, terminal); });
+        std::move(process), options, std::move(bootstrap),
+        [&options, serving, terminal] { notify_ready(options, serving, terminal); });
     runtime::Stop end;
     runtime::Gate watching;
     runtime::spawn(loops->control().executor, watching, "watched files",
@@ -244,7 +245,7 @@ int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks
     if (!adjusted) return report_error(terminal, adjusted.error());
     fit_to_process(&*options);
     options->system = system_facts();
-    for (const InForce& setting : settings_in_force(args, options)) {
+    for (const EffectiveSetting& setting : effective_settings(args, options)) {
         if (setting.source != "default") options->settings[setting.name] = setting.value;
     }
     if (options->reconcile.allows_short_days) {
@@ -254,22 +255,23 @@ int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks
             "on. This is for tests only",
             options->s3.lifecycle_day_ms);
     }
-    const node::Beginning beginning{args.value("token").value_or(""), args.is_on("init"),
-                                    hooks.may_serve};
+    const node::BootstrapOptions bootstrap{args.value("token").value_or(""), args.is_on("init"),
+                                           hooks.may_serve};
     auto loops = Loops::create({});
-    if (!loops) return report_error(terminal, node::name_failed_disk(loops.error()));
+    if (!loops) return report_error(terminal, node::explain_disk_failure(loops.error()));
     Loops* const raw = loops->get();
     const char* const supervisor = terminal.env("NOTIFY_SOCKET");
-    Serving serving{runtime::real::Supervisor(supervisor == nullptr ? "" : supervisor)};
+    Serving serving{runtime::real::SystemdNotifier(supervisor == nullptr ? "" : supervisor)};
     serving.has_tls = !options->tls_cert.empty();
     if (serving.has_tls) serving.tls_files = FileWatch({options->tls_cert, options->tls_key});
     serving.on_ready = hooks.on_ready;
     serving.read_root = root_key_reader(args);
     serving.args = &args;
     serving.root_files = std::move(root_files);
-    runtime::real::keep_ports_in(&raw->control().network, serving.ports);
-    for (runtime::World* io : raw->io()) runtime::real::keep_ports_in(&io->network, serving.ports);
-    return raw->run(serve_main(raw, std::move(*options), beginning, &serving, &terminal),
+    runtime::real::retain_listen_sockets_in(&raw->control().network, serving.ports);
+    for (runtime::World* io : raw->io())
+        runtime::real::retain_listen_sockets_in(&io->network, serving.ports);
+    return raw->run(serve_main(raw, std::move(*options), bootstrap, &serving, &terminal),
                     [&serving](int signal) { serving.on_signal(signal); });
 }
 

@@ -16,7 +16,7 @@ int run_serve(const Args& args, Terminal& terminal);
 // What `server` adds. Each may be null.
 struct ServeHooks {
     std::function<Result<void>(crypto::KeySource*, node::Options*)> adjust;
-    std::function<bool(const node::Identity&)> may_serve;  // as in node::Beginning
+    std::function<bool(const node::Identity&)> may_serve;  // as in node::BootstrapOptions
     std::function<void(const node::Options&)> on_ready;
 };
 int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks);

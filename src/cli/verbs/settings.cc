@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "cli/control_client.h"
 #include "cli/verbs.h"
 
@@ -48,7 +48,7 @@ int run_settings_set(const Args& args, Terminal& terminal) {
                         settings_text);
 }
 
-constexpr std::string_view kSettingsLesson =
+constexpr std::string_view kSettingsLongHelp =
     "default-object-ownership   BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter\n"
     "    What new buckets begin with. The first is what AWS does: no ACLs, no public access. With\n"
     "    the others, ACLs count and public access is not blocked, as older applications expect.\n\n"
@@ -74,15 +74,15 @@ constexpr std::string_view kSettingsLesson =
     "    limit. Every node needs this space. To lower them works only with -data-dir.\n";
 
 constexpr Flag kSetSettingFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"force", "", "agree that records leave the feed at once, or that new locks get shorter", ""},
     kJson};
 
 constexpr Verb kSettingsVerbs[] = {
     {"settings show", "", "Show what holds for the whole cluster", kClientFlags, run_settings_show,
-     kSettingsLesson},
+     kSettingsLongHelp},
     {"settings set", "NAME VALUE", "Change what holds for the whole cluster", kSetSettingFlags,
-     run_settings_set, kSettingsLesson},
+     run_settings_set, kSettingsLongHelp},
 };
 
 }  // namespace

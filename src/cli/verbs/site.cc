@@ -8,10 +8,10 @@
 
 #include "admin/ops/site/sites.h"
 #include "base/encoding.h"
+#include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
 #include "cli/progress.h"
-#include "cli/question.h"
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
 #include "cli/text/site_text.h"
@@ -43,7 +43,7 @@ Result<admin::SetSiteRequest> way_to_site(const Args& args, std::optional<std::s
 }
 
 std::string site_warning_text(const std::string& warning) {
-    return warning.empty() ? "" : "\n\nWARNING: " + shown_text(warning);
+    return warning.empty() ? "" : "\n\nWARNING: " + escape_for_display(warning);
 }
 
 std::string site_token_text(const Args& args, const admin::PairedSite& paired) {
@@ -53,7 +53,7 @@ std::string site_token_text(const Args& args, const admin::PairedSite& paired) {
         "The token is shown this once. Keep it as secret as root's key pair.\n"
         "Then watch the copy here:\n\n"
         "  hamster site status -watch {}{}",
-        shown_text(paired.shown_url), shell_word(paired.token), flags_of_node(args),
+        escape_for_display(paired.shown_url), shell_word(paired.token), flags_of_node(args),
         site_warning_text(paired.warning));
 }
 
@@ -120,7 +120,7 @@ int run_site_set(const Args& args, Terminal& terminal) {
 // Also ends when the pairing does.
 Result<SiteReply> wait_for_site(const Args& args, Terminal& terminal,
                                 bool (*is_over)(const admin::SiteStatus&)) {
-    return watch<SiteReply>(terminal, [&](ProgressLine& line) -> Look<SiteReply> {
+    return watch<SiteReply>(terminal, [&](ProgressLine& line) -> PollResult<SiteReply> {
         TRY_ASSIGN(SiteReply site, ask(args, admin::get_site));
         if (is_over(site) || site.ended || site.role == "alone" || site.role == "replaced") {
             line.clear();
@@ -176,7 +176,7 @@ int run_site_leave_out(const Args& args, Terminal& terminal) {
     const admin::LeaveOutRequest request{.bucket = args.operands()[0], .off = args.is_on("off")};
     return ask_and_show(
         args, terminal, admin::leave_out_of_site, request, [&](const admin::Nothing& /*answer*/) {
-            return fmt::format("The bucket {} {}.", shown_text(request.bucket),
+            return fmt::format("The bucket {} {}.", escape_for_display(request.bucket),
                                request.off
                                    ? "follows to the second site, if it has versioning"
                                    : "does not follow. The second site keeps what it has of it");
@@ -204,7 +204,7 @@ Result<void> compare_before_hand_over(const Args& args, Terminal& terminal) {
         admin::LinkComparisonRequest request{
             .link = {link.bucket, link.remote, link.remote_bucket}};
         for (bool goes_on = true; goes_on; goes_on = !request.after.empty()) {
-            progress.show("comparing " + shown_text(link.bucket));
+            progress.show("comparing " + escape_for_display(link.bucket));
             const auto page = ask(args, admin::verify_replication, request);
             progress.clear();
             TRY(page);
@@ -263,9 +263,9 @@ int run_site_promote(const Args& args, Terminal& terminal) {
     auto promoted = ask(args, admin::promote_site, request);
     if (promoted && !promoted->done) {
         request.agreed =
-            agrees("This site may lack something:\n" + bullet_lines(promoted->missing) +
-                       "A promotion cannot be undone. Promote this site? [y/N] ",
-                   "-force", terminal);
+            confirm("This site may lack something:\n" + bullet_lines(promoted->missing) +
+                        "A promotion cannot be undone. Promote this site? [y/N] ",
+                    "-force", terminal);
         if (!request.agreed) {
             if (args.is_on("json")) show(args, terminal, promoted->as_sent, "");
             return kExitFailed;
@@ -278,7 +278,7 @@ int run_site_promote(const Args& args, Terminal& terminal) {
 
 int run_site_unpair(const Args& args, Terminal& terminal) {
     if (!args.is_on("force") &&
-        !agrees(
+        !confirm(
             "Nothing will follow any more, and to pair again takes a new token. Both sites keep\n"
             "what they have, and this one takes writes. End the pairing? [y/N] ",
             "-force", terminal)) {
@@ -293,56 +293,56 @@ int run_site_unpair(const Args& args, Terminal& terminal) {
 constexpr Flag kSiteCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
 constexpr Flag kSiteForce{"force", "", "do not ask", ""};
 constexpr Flag kSitePairFlags[] = {
-    kAskedNode,
+    kLocalNode,
     kSiteCa,
     rate_flag(false),
     {"token", "TOKEN", "become the second site. Or export it as HAMSTER_SITE_TOKEN", ""},
     {"force", "", "with -token: although this site may have the newer data", ""},
     kJson};
 constexpr Flag kSiteStatusFlags[] = {
-    kAskedNode, {"watch", "", "show the progress until the second site is ready", ""}, kJson};
-constexpr Flag kSiteVerifyFlags[] = {kAskedNode, kVerifyAll, kVerifyMend, kVerifyUncover, kJson};
+    kLocalNode, {"watch", "", "show the progress until the second site is ready", ""}, kJson};
+constexpr Flag kSiteVerifyFlags[] = {kLocalNode, kVerifyAll, kVerifyMend, kVerifyUncover, kJson};
 constexpr Flag kSiteSetFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"url", "URL", "the new address of the second site", ""},
     kSiteCa,
     {"no-ca", "", "trust the CAs of the system again", ""},
     rate_flag(false),
     {"accept", "KIND", "key-names: a copy under another key is no fault. Or none", ""},
     kJson};
-constexpr Flag kSiteLeaveOutFlags[] = {kAskedNode, {"off", "", "let it follow again", ""}, kJson};
+constexpr Flag kSiteLeaveOutFlags[] = {kLocalNode, {"off", "", "let it follow again", ""}, kJson};
 constexpr Flag kSiteHandOverFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"off", "", "take writes again, unless the second site was promoted", ""},
     kNoWait,
     kJson};
 constexpr Flag kSitePromoteFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"pair", "URL", "also print a token for a second site at this address", ""},
     kSiteCa,
     kSiteForce,
     kJson};
-constexpr Flag kSiteUnpairFlags[] = {kAskedNode, kSiteForce, kJson};
+constexpr Flag kSiteUnpairFlags[] = {kLocalNode, kSiteForce, kJson};
 
-constexpr std::string_view kSitePairLesson =
+constexpr std::string_view kSitePairLongHelp =
     "Run it once on each side. At the first site, give the S3 address of the second:\n"
     "it prints a token. At the second site, give that token: it becomes read-only.\n"
     "\n"
     "All buckets with versioning follow, later ones too, with their settings, and all\n"
     "users, key pairs and policies. Root and admin: permissions do not.\n";
-constexpr std::string_view kSiteStatusLesson =
+constexpr std::string_view kSiteStatusLongHelp =
     "Run it at either site. The exit code is 0 only if the other site answers, and\n"
     "the second one lacks nothing but what you have chosen. While clients write, some\n"
     "versions are always on their way: from cron, use `hamster status -check`.\n";
-constexpr std::string_view kSiteVerifyLesson =
+constexpr std::string_view kSiteVerifyLongHelp =
     "Run it at the first site. It is `hamster replication verify` for each bucket.\n"
     "The exit code is 0 only if all are equal, and `site status` says ready. With\n"
     "-json, each page is one line, and the last line has the result.\n";
-constexpr std::string_view kSiteHandOverLesson =
+constexpr std::string_view kSiteHandOverLongHelp =
     "Run it at the first site, for a switch that loses nothing. It compares all\n"
     "buckets, makes this site read-only, and waits until the second has everything.\n"
     "Then run `hamster site promote` there.\n";
-constexpr std::string_view kSitePromoteLesson =
+constexpr std::string_view kSitePromoteLongHelp =
     "Run it at the second site. It says what has not arrived, and asks. If the first\n"
     "site still runs, run `hamster site hand-over` there before: then nothing is lost.\n"
     "\n"
@@ -351,19 +351,19 @@ constexpr std::string_view kSitePromoteLesson =
 
 constexpr Verb kSiteVerbs[] = {
     {"site pair", "[URL]", "Keep a second Hamster ready to take over", kSitePairFlags,
-     run_site_pair, kSitePairLesson},
+     run_site_pair, kSitePairLongHelp},
     {"site status", "", "Show both sites, and whether the second is ready", kSiteStatusFlags,
-     run_site_status, kSiteStatusLesson},
+     run_site_status, kSiteStatusLongHelp},
     {"site verify", "", "Compare all buckets with the second site", kSiteVerifyFlags,
-     run_site_verify, kSiteVerifyLesson},
+     run_site_verify, kSiteVerifyLongHelp},
     {"site set", "", "Change the address of the second site, or the limit", kSiteSetFlags,
      run_site_set},
     {"site leave-out", "BUCKET", "Keep no copy of a bucket at the second site", kSiteLeaveOutFlags,
      run_site_leave_out},
     {"site hand-over", "", "Stop writes at the first site, for a planned switch",
-     kSiteHandOverFlags, run_site_hand_over, kSiteHandOverLesson},
+     kSiteHandOverFlags, run_site_hand_over, kSiteHandOverLongHelp},
     {"site promote", "", "Make the second site the first", kSitePromoteFlags, run_site_promote,
-     kSitePromoteLesson},
+     kSitePromoteLongHelp},
     {"site unpair", "", "End the pairing; both sites keep what they have", kSiteUnpairFlags,
      run_site_unpair},
 };

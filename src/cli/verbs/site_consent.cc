@@ -83,7 +83,7 @@ std::string allowance_flags(const admin::SiteAllowance& allowed) {
 
 std::string allowance_text(const admin::SiteAllowance& allowed) {
     const std::string flags = allowance_flags(allowed);
-    return fmt::format("{} allows{}", shown_text(allowed.bucket),
+    return fmt::format("{} allows{}", escape_for_display(allowed.bucket),
                        flags.empty() ? " nothing" : flags);
 }
 
@@ -118,10 +118,11 @@ int run_site_allow(const Args& args, Terminal& terminal) {
 std::string only_here_lines(const admin::OnlyHere& page) {
     std::string text;
     for (const admin::OnlyHereVersion& one : page.versions) {
-        text += fmt::format("{}  {:>13}  {:7}  {}  {}/{}\n", one.modified,
-                            one.is_marker ? "delete marker" : base::bytes_text(one.size),
-                            one.is_current ? "current" : "older", shown_text(one.version_id),
-                            shown_text(one.bucket), shown_text(one.key));
+        text +=
+            fmt::format("{}  {:>13}  {:7}  {}  {}/{}\n", one.modified,
+                        one.is_marker ? "delete marker" : base::bytes_text(one.size),
+                        one.is_current ? "current" : "older", escape_for_display(one.version_id),
+                        escape_for_display(one.bucket), escape_for_display(one.key));
     }
     if (!page.next.empty()) return text;
     return text + fmt::format("Only at this site: {}.\n", base::count_text(page.total, "version"));
@@ -134,20 +135,20 @@ int run_site_only_here(const Args& args, Terminal& terminal) {
     return shown ? kExitOk : report_failure(terminal, shown.error());
 }
 
-constexpr Flag kSiteConsentFlags[] = {kAskedNode,
+constexpr Flag kSiteConsentFlags[] = {kLocalNode,
                                       {.name = "accept",
                                        .value = "ID,...",
                                        .help = "let these changes follow",
-                                       .fallback = "",
+                                       .default_value = "",
                                        .repeats = true},
                                       {.name = "refuse",
                                        .value = "ID,...",
                                        .help = "keep what this site has instead",
-                                       .fallback = "",
+                                       .default_value = "",
                                        .repeats = true},
                                       kJson};
 constexpr Flag kSiteAllowFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"unlocks", "", "lifted holds and shortened GOVERNANCE retention follow", ""},
     {"tags", "", "new tags follow, also if a lifecycle rule or a policy asks for them", ""},
     {"public-acls", "", "public ACLs of objects follow", ""},
@@ -155,18 +156,18 @@ constexpr Flag kSiteAllowFlags[] = {
     {"off", "", "allow none of these", ""},
     kJson};
 constexpr Flag kSiteOnlyHereFlags[] = {
-    kAskedNode, {"bucket", "NAME", "only of this bucket", ""}, kJson};
+    kLocalNode, {"bucket", "NAME", "only of this bucket", ""}, kJson};
 
-constexpr std::string_view kSiteConsentLesson =
+constexpr std::string_view kSiteConsentLongHelp =
     "Run it at the second site. A change that could weaken, expire or publish the\n"
     "copy waits there, so that an attacker at the first site cannot destroy both.\n"
     "An id stands for exactly what was shown: if that changes, it gets a new one.\n"
     "What you refuse is no alarm any more. With -json, each page is one line.\n";
-constexpr std::string_view kSiteAllowLesson =
+constexpr std::string_view kSiteAllowLongHelp =
     "Run it at the second site, for changes that come too often to accept each one.\n"
     "An attacker at the first site can then make them too. Each call replaces what\n"
     "the bucket has allowed. Without a bucket, it lists what is allowed.\n";
-constexpr std::string_view kSiteOnlyHereLesson =
+constexpr std::string_view kSiteOnlyHereLongHelp =
     "Run it at an old first site that has become the second. It lists what had not\n"
     "arrived before the promotion. Until the copy has caught up, it also names\n"
     "versions that both sites have. With -json, each page is one line.\n"
@@ -177,11 +178,11 @@ constexpr std::string_view kSiteOnlyHereLesson =
 
 constexpr Verb kSiteConsentVerbs[] = {
     {"site consent", "", "List what waits at the second site; accept or refuse it",
-     kSiteConsentFlags, run_site_consent, kSiteConsentLesson},
+     kSiteConsentFlags, run_site_consent, kSiteConsentLongHelp},
     {"site allow", "[BUCKET]", "Let a kind of change follow without consent", kSiteAllowFlags,
-     run_site_allow, kSiteAllowLesson},
+     run_site_allow, kSiteAllowLongHelp},
     {"site only-here", "", "List the versions that only the second site has", kSiteOnlyHereFlags,
-     run_site_only_here, kSiteOnlyHereLesson},
+     run_site_only_here, kSiteOnlyHereLongHelp},
 };
 
 }  // namespace

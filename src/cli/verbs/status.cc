@@ -186,7 +186,7 @@ int run_status_check(const Args& args, Terminal& terminal) {
                      : found.verdict == admin::kCritical ? kCheckCritical
                                                          : kCheckUnknown;
     if (code != kExitOk || !args.is_on("quiet")) {
-        show(args, terminal, admin::to_json(found), shown_text(found.summary));
+        show(args, terminal, admin::to_json(found), escape_for_display(found.summary));
     }
     return code;
 }
@@ -220,13 +220,13 @@ int run_status(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kStatusFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"check", "", "print only the first sentence, and tell it by the exit code", ""},
     {"quiet", "", "with -check: print nothing if the exit code is 0", ""},
     {"watch", "", "show it again every two seconds", ""},
     kJson};
 
-constexpr std::string_view kStatusLesson =
+constexpr std::string_view kStatusLongHelp =
     "The first sentence says that all is well, or names the worst alarm of the whole cluster. "
     "Each\n"
     "alarm says what it means for the data, and what to do.\n"
@@ -240,7 +240,7 @@ constexpr std::string_view kStatusLesson =
 
 constexpr Verb kStatusVerbs[] = {
     {"status", "", "Show the alarms, the cluster and this node", kStatusFlags, run_status,
-     kStatusLesson},
+     kStatusLongHelp},
 };
 
 }  // namespace

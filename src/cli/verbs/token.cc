@@ -24,7 +24,7 @@ int run_token(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kTokenFlags[] = {
-    kAskedNode, {"ttl", "TIME", "how long it can be used: 10m, 24h, 7d", "24h"}, kJson};
+    kLocalNode, {"ttl", "TIME", "how long it can be used: 10m, 24h, 7d", "24h"}, kJson};
 
 constexpr Verb kTokenVerbs[] = {
     {"token", "", "Print a token with which one new node can join", kTokenFlags, run_token},

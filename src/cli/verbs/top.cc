@@ -83,13 +83,13 @@ TopLook look_again(const Args& args, TopLook look) {
 // "12:34:56 UTC"
 std::string time_of_look(const TopLook& look) {
     const std::string& time = look.overview.time;
-    return shown_text(time.substr(std::min(time.find('T') + 1, time.size()), 8)) + " UTC";
+    return escape_for_display(time.substr(std::min(time.find('T') + 1, time.size()), 8)) + " UTC";
 }
 
 std::string failure_of_look(const Args& args, const Error& failure) {
     // From afar, the network may be at fault as well: the error says what is known.
     const bool is_stopped = failure.code == Code::kUnavailable && args.endpoint == nullptr;
-    return is_stopped ? "the node is not running" : shown_text(failure.context);
+    return is_stopped ? "the node is not running" : escape_for_display(failure.context);
 }
 
 std::vector<FrameLine> frame_of_look(const Args& args, const TopLook& look, Canvas canvas,
@@ -177,11 +177,11 @@ int run_top(const Args& args, Terminal& terminal) {
     return fill_screen(args, terminal, *options, std::move(first));
 }
 
-constexpr Flag kTopFlags[] = {kAskedNode,
+constexpr Flag kTopFlags[] = {kLocalNode,
                               {"interval", "TIME", "between two frames", "2s"},
                               {"frames", "N", "print so many frames as plain text, and end", ""},
                               kJson};
-constexpr std::string_view kTopLesson =
+constexpr std::string_view kTopLongHelp =
     "Shows alarms, durability, repair, the traffic of each node, the limits by class of work, the "
     "busiest\nbuckets, and charts of the last 15 minutes. Rates and latencies are those since the "
     "frame before.\nq or Ctrl-C ends it. It goes on when the node is restarted.\n\n"
@@ -189,7 +189,7 @@ constexpr std::string_view kTopLesson =
     "hamster top -data-dir DIR -frames 1 -interval 10s\n";
 
 constexpr Verb kTopVerbs[] = {
-    {"top", "", "Watch the cluster live", kTopFlags, run_top, kTopLesson},
+    {"top", "", "Watch the cluster live", kTopFlags, run_top, kTopLongHelp},
 };
 
 }  // namespace

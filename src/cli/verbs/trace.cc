@@ -10,8 +10,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/display_escape.h"
 #include "base/encoding.h"
-#include "base/shown_text.h"
 #include "base/units.h"
 #include "bench/options.h"
 #include "cli/control_client.h"
@@ -51,12 +51,12 @@ std::string traced_text(const admin::TracedRequest& one) {
     if (!one.target.empty()) what += " " + one.target;
     if (!one.bucket.empty()) what += " " + one.bucket + (one.key.empty() ? "" : "/") + one.key;
     if (!one.source.empty()) what += " from " + one.source;
-    std::string line = base::shown_text(
+    std::string line = base::escape_for_display(
         fmt::format("{}  {}  {} {:7.1f} ms  {}  {}  {}", one.time, one.node, one.status,
                     static_cast<double>(one.duration_us) / 1000, one.client, who, what));
     if (one.reason.text.empty()) return line;
     const std::string code = one.error.empty() ? "" : one.error + ": ";
-    return line + "\n    " + base::shown_text(code + one.reason.text);
+    return line + "\n    " + base::escape_for_display(code + one.reason.text);
 }
 
 class TracePrinter {
@@ -69,7 +69,8 @@ class TracePrinter {
     void print(const Reply<admin::TraceNews>& news) {
         for (const std::string& note : news.notes) {
             if (std::ranges::find(notes_, note) == notes_.end())
-                terminal_->err << "hamster: " << base::shown_text(note) << "\n" << std::flush;
+                terminal_->err << "hamster: " << base::escape_for_display(note) << "\n"
+                               << std::flush;
         }
         notes_ = news.notes;
         tell_who_is_watched(news.watched, news.not_known);
@@ -100,7 +101,7 @@ class TracePrinter {
         for (const std::string& sentence : missing) warn(sentence);
         if (nodes.empty()) return;
         const std::string names = fmt::format("{}", fmt::join(nodes, ", "));
-        terminal_->err << "Watching new requests on " << base::shown_text(names)
+        terminal_->err << "Watching new requests on " << base::escape_for_display(names)
                        << ". Ctrl-C ends it.\n"
                        << std::flush;
     }
@@ -111,7 +112,7 @@ class TracePrinter {
             terminal_->out << boost::json::serialize(boost::json::object{{"warning", text}})
                            << "\n";
         } else {
-            terminal_->err << "hamster: " << base::shown_text(text) << "\n" << std::flush;
+            terminal_->err << "hamster: " << base::escape_for_display(text) << "\n" << std::flush;
         }
     }
 
@@ -146,7 +147,7 @@ int run_trace(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kTraceFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"user", "NAME", "only requests of this user or role, `root` or `anonymous`", ""},
     {"bucket", "BUCKET", "only requests to this bucket", ""},
     with_choices("errors",
@@ -155,7 +156,7 @@ constexpr Flag kTraceFlags[] = {
     with_choices("none", {"limit", "N", "end after so many requests", ""}),
     {"json", "", "print one JSON object on each line", ""}};
 
-constexpr std::string_view kTraceLesson =
+constexpr std::string_view kTraceLongHelp =
     "Start it, and then send the request again: nothing is kept while nobody looks.\n"
     "A line has the time, node, status, duration, client, user and operation. The\n"
     "line below a refusal says why. `ada?` is a request that named a key of ada, and\n"
@@ -165,7 +166,7 @@ constexpr std::string_view kTraceLesson =
 
 constexpr Verb kTraceVerbs[] = {
     {"trace", "", "Show the requests of all nodes live, and why one is refused", kTraceFlags,
-     run_trace, kTraceLesson},
+     run_trace, kTraceLongHelp},
 };
 
 }  // namespace

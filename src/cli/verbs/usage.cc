@@ -161,11 +161,11 @@ int run_quota_clear_user(const Args& args, Terminal& terminal) {
 }
 
 constexpr Flag kUsageFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"bucket", "NAME", "only this bucket", ""},
     {"user", "NAME", "only this user, or root, and the buckets of that owner", ""},
     kJson};
-constexpr std::string_view kUsageLesson =
+constexpr std::string_view kUsageLongHelp =
     "OBJECTS    keys that a listing shows\n"
     "VERSIONS   current and old versions with data. A quota's -objects limits this number\n"
     "MARKERS    delete markers\n"
@@ -179,9 +179,9 @@ constexpr Flag kQuotaBytes =
     with_choices("none off", {"bytes", "SIZE", "of all versions and uploaded parts, or none", ""});
 constexpr Flag kQuotaObjects =
     with_choices("none off", {"objects", "N", "each old version counts as one; or none", ""});
-constexpr Flag kBucketQuotaFlags[] = {kAskedNode, kQuotaBytes, kQuotaObjects, kJson};
+constexpr Flag kBucketQuotaFlags[] = {kLocalNode, kQuotaBytes, kQuotaObjects, kJson};
 constexpr Flag kUserQuotaFlags[] = {
-    kAskedNode,
+    kLocalNode,
     kQuotaBytes,
     kQuotaObjects,
     with_choices("none off", {"requests-per-second", "N",
@@ -189,7 +189,7 @@ constexpr Flag kUserQuotaFlags[] = {
     with_choices("none off", {"bytes-per-second", "SIZE",
                               "of all keys of the user, on each node by itself; or none", ""}),
     kJson};
-constexpr std::string_view kQuotaLesson =
+constexpr std::string_view kQuotaLongHelp =
     "  hamster quota set bucket logs -bytes 500GiB -objects 1000000 -data-dir DIR\n"
     "  hamster quota set user ada -bytes 2TiB -data-dir DIR\n"
     "  hamster quota set user ada -bytes none -data-dir DIR\n\n"
@@ -200,11 +200,11 @@ constexpr std::string_view kQuotaLesson =
 
 constexpr Verb kUsageVerbs[] = {
     {"usage", "", "Show what each bucket and each owner holds", kUsageFlags, run_usage,
-     kUsageLesson},
+     kUsageLongHelp},
     {"quota set bucket", "NAME", "Limit what a bucket may hold", kBucketQuotaFlags,
-     run_quota_set_bucket, kQuotaLesson},
+     run_quota_set_bucket, kQuotaLongHelp},
     {"quota set user", "NAME", "Limit what a user's buckets may hold, or the user's rates",
-     kUserQuotaFlags, run_quota_set_user, kQuotaLesson},
+     kUserQuotaFlags, run_quota_set_user, kQuotaLongHelp},
     {"quota list", "", "List the quotas, and how much of each is used", kClientFlags,
      run_quota_list},
     {"quota clear bucket", "NAME", "Take all limits of a bucket away", kClientFlags,

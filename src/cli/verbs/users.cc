@@ -9,7 +9,7 @@
 
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/user_keys.h"
-#include "base/shown_text.h"
+#include "base/display_escape.h"
 #include "cli/chosen_secret.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
@@ -27,8 +27,8 @@ std::string warning_text(const std::optional<std::string>& warning) {
 std::string made_keys_text(const std::vector<admin::MadeKey>& keys) {
     std::vector<figures::Row> rows{{"  USER", "ACCESS KEY", "CREATED", "NAME"}};
     for (const admin::MadeKey& key : keys) {
-        rows.push_back(
-            {"  " + key.user, key.access_key_id, key.created, base::shown_text(key.key_name)});
+        rows.push_back({"  " + key.user, key.access_key_id, key.created,
+                        base::escape_for_display(key.key_name)});
     }
     return fmt::format("{}", fmt::join(figures::aligned(rows, rows.front().size()), "\n"));
 }
@@ -95,7 +95,7 @@ std::string user_keys_text(const admin::UserKeyList& list) {
     for (const admin::UserKey& key : list.keys) {
         rows.push_back({key.user, key.access_key_id + (key.inactive ? " (inactive)" : ""),
                         key.created.substr(0, key.created.find('T')), last_use_text(key.use),
-                        base::shown_text(key.key_name)});
+                        base::escape_for_display(key.key_name)});
     }
     return fmt::format("{}", fmt::join(figures::aligned(rows, rows.front().size()), "\n"));
 }
@@ -222,31 +222,31 @@ int run_key_delete(const Args& args, Terminal& terminal) {
 constexpr Flag kChosenId{"access-key", "ID", "use this access key instead of a random one", ""};
 constexpr Flag kChosenSecret{"secret-key-file", "FILE",
                              "with -access-key: the file has its secret; - is standard input", ""};
-constexpr std::string_view kChosenLesson =
+constexpr std::string_view kChosenLongHelp =
     "An application can keep the key pair that it has from another store:\n"
     "  hamster user create app -access-key app -secret-key-file app.secret -data-dir DIR\n"
     "A key is never replaced. To change its secret, delete it, and make it again with `key "
     "create`.\n";
 
-constexpr Flag kNewUserFlags[] = {kAskedNode, kChosenId, kChosenSecret, kJson};
+constexpr Flag kNewUserFlags[] = {kLocalNode, kChosenId, kChosenSecret, kJson};
 constexpr Flag kKeyListFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"user", "NAME", "only the keys of this user", ""},
     {"made-by", "ACCESS_KEY_ID", "only the keys that were made with this one, also through others",
      ""},
     kJson};
 constexpr Flag kKeyDeleteFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"with-made", "", "also delete the keys that were made with it, also if it is deleted already",
      ""},
     kJson};
-constexpr std::string_view kKeyDeleteLesson =
+constexpr std::string_view kKeyDeleteLongHelp =
     "Whoever has a key can make others with it, as with `mc admin accesskey create`. Those stay, "
     "and\n"
     "are listed. After a leak, delete them too:\n"
     "  hamster key delete ACCESS_KEY_ID -with-made\n";
 constexpr Flag kKeyFlags[] = {
-    kAskedNode,
+    kLocalNode,
     kChosenId,
     kChosenSecret,
     {"name", "TEXT", "what the key is for; `key list` shows it", ""},
@@ -256,19 +256,19 @@ constexpr Flag kKeyFlags[] = {
 
 constexpr Verb kUserVerbs[] = {
     {"user create", "NAME", "Make a user; shows the key pair, once", kNewUserFlags, run_user_create,
-     kChosenLesson},
+     kChosenLongHelp},
     {"user list", "", "List users and their keys", kClientFlags, run_user_list},
     {"user disable", "NAME", "Refuse a user's requests", kClientFlags, run_user_disable},
     {"user enable", "NAME", "Accept a user's requests again", kClientFlags, run_user_enable},
     {"user delete", "NAME", "Delete a user and all keys of the user", kClientFlags,
      run_user_delete},
     {"key create", "USER", "Make another key pair for a user; shows it, once", kKeyFlags,
-     run_key_create, kChosenLesson},
+     run_key_create, kChosenLongHelp},
     {"key list", "", "List keys, with their names and when they were last used", kKeyListFlags,
      run_key_list},
     {"key rename", "ACCESS_KEY_ID NAME", "Give a key another name", kClientFlags, run_key_rename},
     {"key delete", "ACCESS_KEY_ID", "Delete one key pair", kKeyDeleteFlags, run_key_delete,
-     kKeyDeleteLesson},
+     kKeyDeleteLongHelp},
 };
 
 }  // namespace

@@ -158,8 +158,8 @@ std::string webhook_text(const admin::WebhookInfo& webhook) {
     std::string text = fmt::format(
         "{}\n  url      {}\n  arn      {}\n  sends    dialect {}{}{}{}\n  buckets  {}\n"
         "  events   {} delivered; {}",
-        shown_text(webhook.status.name), shown_text(webhook.status.url), shown_text(webhook.arn),
-        webhook.dialect, webhook.has_token ? ", with a token" : "",
+        escape_for_display(webhook.status.name), escape_for_display(webhook.status.url),
+        escape_for_display(webhook.arn), webhook.dialect, webhook.has_token ? ", with a token" : "",
         webhook.is_signed ? ", signed" : "", webhook.has_ca ? ", trusts a CA of its own" : "",
         named.empty() ? "none" : named, webhook.delivered, backlog_text(webhook.status));
     if (!webhook.status.error.empty()) text += "\n  failing  " + failure_text(webhook.status);
@@ -180,12 +180,12 @@ int run_webhook_list(const Args& args, Terminal& terminal) {
 
 std::string webhook_test_text(const admin::WebhookTest& test) {
     std::string text = test.ok ? fmt::format("OK: the receiver answers {}", test.status)
-                               : "FAILED: " + shown_text(test.error);
+                               : "FAILED: " + escape_for_display(test.error);
     text +=
         fmt::format("\nsent by  {}{}\ntook     {} ms", test.node,
                     test.node_leads ? "" : "; events come from the leader, which is another node",
                     test.took_ms);
-    if (!test.body.empty()) text += "\nanswer   " + shown_text(test.body);
+    if (!test.body.empty()) text += "\nanswer   " + escape_for_display(test.body);
     return text;
 }
 
@@ -232,10 +232,10 @@ constexpr Flag kWebhookSecretEnv{"secret-env", "VARIABLE", "or with the secret i
                                  ""};
 constexpr Flag kWebhookCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
 
-constexpr Flag kWebhookAddFlags[] = {kAskedNode,        kWebhookDialect, kWebhookTokenFile,
+constexpr Flag kWebhookAddFlags[] = {kLocalNode,        kWebhookDialect, kWebhookTokenFile,
                                      kWebhookTokenEnv,  kWebhookSign,    kWebhookSecretFile,
                                      kWebhookSecretEnv, kWebhookCa,      kJson};
-constexpr Flag kWebhookSetFlags[] = {kAskedNode,
+constexpr Flag kWebhookSetFlags[] = {kLocalNode,
                                      {"url", "URL", "the new URL; @FILE reads it from a file", ""},
                                      kWebhookDialect,
                                      kWebhookTokenFile,
@@ -249,14 +249,14 @@ constexpr Flag kWebhookSetFlags[] = {kAskedNode,
                                      {"no-ca", "", "trust the CAs of the system again", ""},
                                      kJson};
 constexpr Flag kWebhookSkipFlags[] = {
-    kAskedNode,
+    kLocalNode,
     {"event", "SEQUENCE", "give up this event; it must be the oldest one that waits", ""},
     {"all", "", "give up all events that wait", ""},
     kJson};
 constexpr Flag kWebhookRemoveFlags[] = {
-    kAskedNode, {"force", "", "although buckets name it, or events wait for it", ""}, kJson};
+    kLocalNode, {"force", "", "although buckets name it, or events wait for it", ""}, kJson};
 
-constexpr std::string_view kWebhookAddLesson =
+constexpr std::string_view kWebhookAddLongHelp =
     "The leader posts each event to the URL, at least once, and in order for each key. While the\n"
     "receiver is away, its events wait. Owners of buckets name the webhook by its ARN.\n"
     "\n"
@@ -264,15 +264,15 @@ constexpr std::string_view kWebhookAddLesson =
     "\n"
     "If the URL has a secret in it, put it into a file, and give @FILE instead of the URL.\n"
     "A program that was written for MinIO needs -dialect minio.\n";
-constexpr std::string_view kWebhookSetLesson =
+constexpr std::string_view kWebhookSetLongHelp =
     "What you do not name stays. The events that wait go to the new URL, at once. A token does "
     "not\n"
     "follow the URL to another server: give it again. After a change of the dialect, put the\n"
     "rules of the buckets again.\n";
-constexpr std::string_view kWebhookTestLesson =
+constexpr std::string_view kWebhookTestLongHelp =
     "The exit code is 0 if the receiver answers with 2xx. Then the events that wait are sent at\n"
     "once.\n";
-constexpr std::string_view kWebhookSkipLesson =
+constexpr std::string_view kWebhookSkipLongHelp =
     "An event that the receiver always refuses holds up the later ones of its key.\n"
     "`hamster webhook list` names it. To look at it, and then to give it up:\n"
     "\n"
@@ -283,15 +283,15 @@ constexpr std::string_view kWebhookSkipLesson =
 
 constexpr Verb kWebhookVerbs[] = {
     {"webhook add", "NAME URL", "Name a receiver to which buckets can send their events",
-     kWebhookAddFlags, run_webhook_add, kWebhookAddLesson},
+     kWebhookAddFlags, run_webhook_add, kWebhookAddLongHelp},
     {"webhook list", "", "List the webhooks, what waits for them, and why", kClientFlags,
      run_webhook_list},
     {"webhook set", "NAME", "Change a webhook; its events keep waiting", kWebhookSetFlags,
-     run_webhook_set, kWebhookSetLesson},
+     run_webhook_set, kWebhookSetLongHelp},
     {"webhook test", "NAME", "Send a test event, and show the answer", kClientFlags,
-     run_webhook_test, kWebhookTestLesson},
+     run_webhook_test, kWebhookTestLongHelp},
     {"webhook skip", "NAME", "Give up an event that the receiver refuses", kWebhookSkipFlags,
-     run_webhook_skip, kWebhookSkipLesson},
+     run_webhook_skip, kWebhookSkipLongHelp},
     {"webhook remove", "NAME", "Remove a webhook", kWebhookRemoveFlags, run_webhook_remove},
 };
 

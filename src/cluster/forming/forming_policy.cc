@@ -22,7 +22,7 @@ constexpr runtime::Micros kSmallShapeAfter = std::chrono::seconds(30);
 // Then it serves as it is, so that `status` can say what is wrong.
 constexpr runtime::Micros kAnyShapeAfter = std::chrono::minutes(5);
 
-bool says(const Heard& peer, PeerAnswer::State state) {
+bool says(const PeerResponse& peer, PeerAnswer::State state) {
     return peer.answer && peer.answer->state() == state;
 }
 
@@ -33,9 +33,9 @@ WaitForPeers wait_for(std::string_view what, std::vector<std::string> troubles) 
     return {fmt::format("{}. Waiting for {}", what, fmt::join(troubles, "; "))};
 }
 
-WaitForPeers wait_to_find_self(const std::vector<Heard>& heard) {
+WaitForPeers wait_to_find_self(const std::vector<PeerResponse>& heard) {
     std::vector<std::string> troubles;
-    for (const Heard& peer : heard) {
+    for (const PeerResponse& peer : heard) {
         if (peer.answer) continue;
         troubles.push_back(fmt::format("{} ({})", peer.address, peer.answer.error().context));
     }
@@ -47,9 +47,10 @@ WaitForPeers wait_to_find_self(const std::vector<Heard>& heard) {
 }
 
 // Nullopt: no peer is in this state.
-std::optional<EmptyStep> join_those(PeerAnswer::State state, const std::vector<Heard>& heard) {
+std::optional<EmptyStep> join_those(PeerAnswer::State state,
+                                    const std::vector<PeerResponse>& heard) {
     std::map<base::ClusterId, std::vector<std::string>> clusters;
-    for (const Heard& peer : heard) {
+    for (const PeerResponse& peer : heard) {
         if (!says(peer, state)) continue;
         const auto cluster = base::ClusterId::from_bytes(peer.answer->cluster_id());
         if (cluster) clusters[*cluster].push_back(peer.address);
@@ -66,7 +67,7 @@ std::optional<EmptyStep> join_those(PeerAnswer::State state, const std::vector<H
 }
 
 // Empty: it is an empty node with the same list, and knows itself as this entry.
-std::string why_not_empty(const PeerList& peers, const Heard& peer) {
+std::string why_not_empty(const PeerList& peers, const PeerResponse& peer) {
     if (!peer.answer) {
         return base::planted(base::Bug::kFoundsUnasked) ? "" : peer.answer.error().context;
     }
@@ -81,8 +82,8 @@ std::string why_not_empty(const PeerList& peers, const Heard& peer) {
 
 }  // namespace
 
-EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<Heard>& heard) {
-    const auto is_self = [&](const Heard& peer) {
+EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<PeerResponse>& heard) {
+    const auto is_self = [&](const PeerResponse& peer) {
         return peers.has(peer.address) && says(peer, PeerAnswer::EMPTY) &&
                peer.answer->spell() == self.spell;
     };
@@ -93,11 +94,11 @@ EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<Hea
 }
 
 EmptyStep next_empty_step(const PeerList& peers, const EmptySelf& self,
-                          const std::vector<Heard>& heard) {
+                          const std::vector<PeerResponse>& heard) {
     if (self.address.empty()) return wait_to_find_self(heard);
     std::vector<std::string> troubles;
     AllEmpty all;
-    for (const Heard& peer : heard) {
+    for (const PeerResponse& peer : heard) {
         if (peer.address == self.entry || peer.address == self.address) {
             if (peer.answer && peer.answer->spell() == self.spell) continue;
             return WaitForPeers{fmt::format(
@@ -124,17 +125,19 @@ EmptyStep next_empty_step(const PeerList& peers, const EmptySelf& self,
                                     peers.addresses[0])};
 }
 
-std::string who_serves_another(const base::ClusterId& cluster, const std::vector<Heard>& heard) {
-    const auto found = std::ranges::find_if(heard, [&cluster](const Heard& peer) {
+std::string who_serves_another(const base::ClusterId& cluster,
+                               const std::vector<PeerResponse>& heard) {
+    const auto found = std::ranges::find_if(heard, [&cluster](const PeerResponse& peer) {
         return says(peer, PeerAnswer::MEMBER) && peer.answer->cluster_id() != cluster.view();
     });
     return found == heard.end() ? std::string() : found->address;
 }
 
-FormingStep next_forming_step(const base::ClusterId& cluster, const std::vector<Heard>& heard) {
+FormingStep next_forming_step(const base::ClusterId& cluster,
+                              const std::vector<PeerResponse>& heard) {
     std::vector<std::string> troubles;
     std::set<std::string> members;
-    for (const Heard& peer : heard) {
+    for (const PeerResponse& peer : heard) {
         const bool is_ours = peer.answer && peer.answer->cluster_id() == cluster.view();
         if (is_ours && says(peer, PeerAnswer::MEMBER)) return HasFormed{};
         if (is_ours && members.insert(peer.answer->node_id()).second) continue;
@@ -156,7 +159,7 @@ FormingStep next_forming_step(const base::ClusterId& cluster, const std::vector<
                     std::move(troubles));
 }
 
-bool has_taken_shape(const proto::ClusterStatus& status, runtime::Micros waited) {
+bool is_ready_to_serve(const proto::ClusterStatus& status, runtime::Micros waited) {
     using Member = proto::ClusterStatus::Member;
     if (status.members_size() == 1 || waited >= kAnyShapeAfter) return true;
     const auto& members = status.members();

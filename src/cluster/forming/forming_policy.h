@@ -1,5 +1,5 @@
 // Decides how nodes that were started with `-peers` bootstrap a cluster. From the responses of its
-// peers (peer_talk.h), an empty node decides whether to wait, to join, or to found the cluster. A
+// peers (discovery.h), an empty node decides whether to wait, to join, or to found the cluster. A
 // new member decides whether the cluster is complete and may serve clients. The functions are pure.
 // docs/adr/0040-peers-form-one-cluster.md explains why no second cluster can be founded.
 #pragma once
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "cluster/forming/discovery.h"
 #include "cluster/forming/peer_list.h"
-#include "cluster/forming/peer_talk.h"
 
 namespace hamster::cluster {
 
@@ -26,7 +26,7 @@ struct EmptySelf {
 };
 // Returns `self`, with `entry` filled in if it was empty and exactly one entry has led to this
 // node.
-EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<Heard>& heard);
+EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<PeerResponse>& heard);
 
 struct JoinPeers {
     base::ClusterId cluster;
@@ -42,19 +42,21 @@ using EmptyStep = std::variant<WaitForPeers, JoinPeers, AllEmpty>;
 // `heard` has the responses of all `peers`, in their order, and of the node's own address. The node
 // waits until that address leads to itself, or it could replace a member that is only down.
 EmptyStep next_empty_step(const PeerList& peers, const EmptySelf& self,
-                          const std::vector<Heard>& heard);
+                          const std::vector<PeerResponse>& heard);
 
 // The address of a peer whose cluster has formed, and is not `cluster`. Empty: there is none.
-std::string who_serves_another(const base::ClusterId& cluster, const std::vector<Heard>& heard);
+std::string who_serves_another(const base::ClusterId& cluster,
+                               const std::vector<PeerResponse>& heard);
 
 // The outcomes for a member of `cluster` that has not served clients yet.
 struct HasFormed {};  // another member says so
 struct AllJoined {};  // every peer is a member
 using FormingStep = std::variant<WaitForPeers, HasFormed, AllJoined>;
-FormingStep next_forming_step(const base::ClusterId& cluster, const std::vector<Heard>& heard);
+FormingStep next_forming_step(const base::ClusterId& cluster,
+                              const std::vector<PeerResponse>& heard);
 
 // Whether the members have their slots and votes, so that the first object gets its redundancy.
 // `waited` is the time since all have joined; the conditions are relaxed as it grows.
-bool has_taken_shape(const proto::ClusterStatus& status, runtime::Micros waited);
+bool is_ready_to_serve(const proto::ClusterStatus& status, runtime::Micros waited);
 
 }  // namespace hamster::cluster

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cluster/forming/discovery_server.h"
 #include "cluster/forming/forming_policy.h"
-#include "cluster/forming/peer_desk.h"
 #include "crypto/digest.h"
 
 namespace hamster::cluster {
@@ -18,7 +18,7 @@ base::ClusterId cluster_of(char fill) {
     return base::ClusterId::from_bytes(std::string(16, fill)).value_or(base::ClusterId{});
 }
 
-Heard empty(const std::string& address) {
+PeerResponse empty(const std::string& address) {
     PeerAnswer answer;
     answer.set_state(PeerAnswer::EMPTY);
     answer.set_spell("spell " + address);
@@ -27,8 +27,8 @@ Heard empty(const std::string& address) {
     return {address, answer};
 }
 
-Heard member(const std::string& address, char cluster,
-             PeerAnswer::State state = PeerAnswer::MEMBER) {
+PeerResponse member(const std::string& address, char cluster,
+                    PeerAnswer::State state = PeerAnswer::MEMBER) {
     PeerAnswer answer;
     answer.set_state(state);
     answer.set_cluster_id(std::string(16, cluster));
@@ -36,11 +36,13 @@ Heard member(const std::string& address, char cluster,
     return {address, answer};
 }
 
-Heard forming(const std::string& address, char cluster) {
+PeerResponse forming(const std::string& address, char cluster) {
     return member(address, cluster, PeerAnswer::FORMING);
 }
 
-Heard silent(const std::string& address) { return {address, fail(Code::kTimeout, "silent")}; }
+PeerResponse silent(const std::string& address) {
+    return {address, fail(Code::kTimeout, "silent")};
+}
 
 template <class Step>
 std::string waits(const Step& step) {
@@ -74,20 +76,20 @@ TEST(EmptyStep, OnlyTheFirstFoundsAndOnlyIfAllAreEmpty) {
     EXPECT_THAT(std::get<AllEmpty>(first).spells, ::testing::ElementsAre("spell b:1", "spell c:1"));
     EXPECT_THAT(waits(next_empty_step(three(), empty_self("b:1"), all)), HasSubstr("a:1 to found"));
 
-    Heard other_list = empty("c:1");
+    PeerResponse other_list = empty("c:1");
     other_list.answer->set_peers("c:1,d:1");
-    Heard unsure = empty("c:1");
+    PeerResponse unsure = empty("c:1");
     unsure.answer->clear_entry();
-    const Heard misled{"c:1", empty("b:1").answer};
-    for (const Heard& third :
-         {silent("c:1"), other_list, unsure, misled, Heard{"c:1", PeerAnswer()}}) {
+    const PeerResponse misled{"c:1", empty("b:1").answer};
+    for (const PeerResponse& third :
+         {silent("c:1"), other_list, unsure, misled, PeerResponse{"c:1", PeerAnswer()}}) {
         const auto step = next_empty_step(three(), empty_self("a:1"), {all[0], all[1], third});
         EXPECT_THAT(waits(step), HasSubstr("Waiting for c:1 ("));
     }
 }
 
 TEST(EmptyStep, JoinsTheOneClusterThatServes) {
-    const auto step_of = [](const Heard& b, const Heard& c) {
+    const auto step_of = [](const PeerResponse& b, const PeerResponse& c) {
         return next_empty_step(three(), empty_self("a:1"), {empty("a:1"), b, c});
     };
     EXPECT_EQ(std::get<JoinPeers>(step_of(silent("b:1"), member("c:1", 'x'))).cluster,
@@ -100,28 +102,28 @@ TEST(EmptyStep, JoinsTheOneClusterThatServes) {
 }
 
 TEST(EmptyStep, DoesNothingBeforeItsAddressLeadsToItself) {
-    for (const Heard& own :
-         {silent("a:1"), member("a:1", 'x'), Heard{"a:1", empty("b:1").answer}}) {
+    for (const PeerResponse& own :
+         {silent("a:1"), member("a:1", 'x'), PeerResponse{"a:1", empty("b:1").answer}}) {
         const auto step = next_empty_step(three(), empty_self("a:1"),
                                           {own, member("b:1", 'x'), member("c:1", 'x')});
         EXPECT_THAT(waits(step), HasSubstr("does not lead to it"));
     }
     const EmptySelf nameless{"spell b:1", "", ""};
     EXPECT_EQ(find_self(three(), nameless, {silent("a:1"), empty("b:1")}).address, "b:1");
-    const std::vector<Heard> twice{{"a:1", empty("b:1").answer}, empty("b:1")};
+    const std::vector<PeerResponse> twice{{"a:1", empty("b:1").answer}, empty("b:1")};
     EXPECT_EQ(find_self(three(), nameless, twice).address, "");
     EXPECT_THAT(waits(next_empty_step(three(), nameless, twice)), HasSubstr("-advertise"));
 }
 
 TEST(FormingStep, WaitsForEveryPeerUnlessAMemberServes) {
-    const auto step_of = [](const Heard& b, const Heard& c) {
+    const auto step_of = [](const PeerResponse& b, const PeerResponse& c) {
         return next_forming_step(cluster_of('x'), {forming("a:1", 'x'), b, c});
     };
-    const Heard b = forming("b:1", 'x');
+    const PeerResponse b = forming("b:1", 'x');
     EXPECT_TRUE(std::holds_alternative<AllJoined>(step_of(b, forming("c:1", 'x'))));
     EXPECT_TRUE(std::holds_alternative<HasFormed>(step_of(silent("b:1"), member("c:1", 'x'))));
-    for (const Heard& c :
-         {silent("c:1"), empty("c:1"), forming("c:1", 'y'), Heard{"c:1", b.answer}}) {
+    for (const PeerResponse& c :
+         {silent("c:1"), empty("c:1"), forming("c:1", 'y'), PeerResponse{"c:1", b.answer}}) {
         EXPECT_THAT(waits(step_of(b, c)), HasSubstr("Waiting for c:1 ("));
     }
     EXPECT_THAT(waits(step_of(b, member("c:1", 'y'))), HasSubstr("has never served"));
@@ -138,14 +140,14 @@ TEST(FormingStep, ASlowClusterStillWaitsForThreeMembersWithPlaces) {
         return status;
     };
     const runtime::Micros minute = std::chrono::minutes(1);
-    EXPECT_TRUE(has_taken_shape(with_places({9, 9, 9}), {}));
-    EXPECT_FALSE(has_taken_shape(with_places({9, 9, 0}), minute));
-    EXPECT_FALSE(has_taken_shape(with_places({9, 9, 9, 0}), {}));
-    EXPECT_TRUE(has_taken_shape(with_places({9, 9, 9, 0}), minute));
-    EXPECT_TRUE(has_taken_shape(with_places({9, 9, 0}), 5 * minute));
+    EXPECT_TRUE(is_ready_to_serve(with_places({9, 9, 9}), {}));
+    EXPECT_FALSE(is_ready_to_serve(with_places({9, 9, 0}), minute));
+    EXPECT_FALSE(is_ready_to_serve(with_places({9, 9, 9, 0}), {}));
+    EXPECT_TRUE(is_ready_to_serve(with_places({9, 9, 9, 0}), minute));
+    EXPECT_TRUE(is_ready_to_serve(with_places({9, 9, 0}), 5 * minute));
 }
 
-TEST(PeerDesk, TheLastMemberAtTheAddressIsReplaced) {
+TEST(DiscoveryServer, TheLastMemberAtTheAddressIsReplaced) {
     const auto node = [](const char* id, const char* address, const char* replaces = "") {
         proto::Node made;
         made.set_node_id(id);
@@ -160,7 +162,7 @@ TEST(PeerDesk, TheLastMemberAtTheAddressIsReplaced) {
     EXPECT_EQ(predecessor_of(node("3", "b:1"), members), nullptr);  // it asks again
 }
 
-TEST(PeerDesk, NobodyIsReplacedUnaskedWhileObjectsCannotBeRead) {
+TEST(DiscoveryServer, NobodyIsReplacedUnaskedWhileObjectsCannotBeRead) {
     proto::ClusterStatus status;
     proto::ClusterStatus::Member& old = *status.add_members();
     old.mutable_node()->set_node_id("1");

@@ -31,7 +31,7 @@ std::vector<placement::Node> as_holders(const Roles& disks) {
 DiskRoles::DiskRoles(const LayoutFacts* facts)
     : facts_(facts),
       placed_(facts->table.nodes.begin(), facts->table.nodes.end()),
-      strangers_(placed_) {
+      lost_disks_(placed_) {
     for (const LayoutNode& node : facts->nodes) {
         for (const LayoutDisk& disk : node.all_disks()) {
             DiskRole role{disk, &node, placed_.contains(disk.id)};
@@ -39,7 +39,7 @@ DiskRoles::DiskRoles(const LayoutFacts* facts)
             // The first layout is made from the disks that there are.
             role.leaving = disk.leaving || node.leaving || (disk.is_dead && facts->version == 0);
             if (role.has_places) placed_nodes_.insert(node.id);
-            strangers_.erase(disk.id);
+            lost_disks_.erase(disk.id);
             const bool is_new = roles_.emplace(disk.id, std::move(role)).second;
             HAMSTER_ASSERT(is_new, disk.name);
         }
@@ -66,7 +66,7 @@ LayoutStep DiskRoles::dismiss_replaced() const {
     for (const DiskRole* disk : all_) {
         if (disk->heir == nullptr || !disk->heir->ready || !is_empty(*disk) || disk->is_needed)
             continue;
-        return DismissDisk{disk->id, disk->heir->name + " has replaced " + disk->name};
+        return RemoveReplacedDisk{disk->id, disk->heir->name + " has replaced " + disk->name};
     }
     return {};
 }
@@ -103,7 +103,8 @@ LayoutStep DiskRoles::rebuild(const Roles& holders) const {
     // would be left for the profile.
     std::vector<std::pair<DiskId, std::string>> givers;
     givers.reserve(placed_.size());
-    for (const DiskId& disk : strangers_) givers.emplace_back(disk, "a disk that is gone for good");
+    for (const DiskId& disk : lost_disks_)
+        givers.emplace_back(disk, "a disk that is gone for good");
     for (const DiskRole* disk : all_) {
         if (disk->has_places && std::ranges::count(holders, disk) == 0) {
             givers.emplace_back(disk->id, disk->name);

@@ -43,7 +43,7 @@ class DiskRoles {
     [[nodiscard]] const Roles& all() const { return all_; }  // by id
     [[nodiscard]] const std::set<DiskId>& placed() const { return placed_; }
     // Whether the table still has places on disks that were removed as lost.
-    [[nodiscard]] bool has_strangers() const { return !strangers_.empty(); }
+    [[nodiscard]] bool has_slots_on_lost_disks() const { return !lost_disks_.empty(); }
     [[nodiscard]] bool has_places(const NodeId& node) const { return placed_nodes_.contains(node); }
     // For a disk that is being drained or replaced: whether no shard remains to be fetched from it.
     [[nodiscard]] bool is_empty(const DiskRole& disk) const;
@@ -63,7 +63,7 @@ class DiskRoles {
 
     const LayoutFacts* facts_;
     std::set<DiskId> placed_;
-    std::set<DiskId> strangers_;
+    std::set<DiskId> lost_disks_;
     std::set<NodeId> placed_nodes_;
     std::map<DiskId, DiskRole> roles_;
     Roles all_;

@@ -6,7 +6,7 @@
 #include "cluster/layout/disk_facts.h"
 #include "cluster/layout/durability.h"
 #include "cluster/layout/join_cost.h"
-#include "cluster/layout/layout_keeper.h"
+#include "cluster/layout/layout_controller.h"
 #include "cluster/membership/join_server.h"
 #include "meta/testing/disk_commands.h"
 #include "meta/testing/layout_scene.h"
@@ -109,7 +109,7 @@ class DiskLayout : public LayoutTest {
         Command command;
         command.mutable_settle_slots();
         for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-            const meta::PartitionPlaces now = places(partition);
+            const meta::PartitionDisks now = places(partition);
             for (const auto& source : now.sources) {
                 auto& settled = *command.mutable_settle_slots()->add_settled();
                 settled.set_partition(partition);
@@ -138,13 +138,13 @@ class DiskLayout : public LayoutTest {
                     placement::movement(now.table, next->table).places - added * base::partitions();
                 done(set_layout(now.version, next->profile.k, next->profile.m, next->table));
                 settle();
-            } else if (const auto* disk = std::get_if<DismissDisk>(&step)) {
+            } else if (const auto* disk = std::get_if<RemoveReplacedDisk>(&step)) {
                 words += "-";
                 done(drop_disk(disk->disk));
             } else if (const auto* leave = std::get_if<BeginLeaving>(&step)) {
                 words += "v";
                 done(set_leaving(base::get_be64(leave->node.raw.data() + 8)));
-            } else if (const auto* gone = std::get_if<Dismiss>(&step)) {
+            } else if (const auto* gone = std::get_if<RemoveReplacedNode>(&step)) {
                 words += "-";
                 done(remove_node(base::get_be64(gone->node.raw.data() + 8)));
             } else {
@@ -326,8 +326,9 @@ TEST_F(DiskLayout, NoRebuildCostsAHost) {
     EXPECT_EQ(which_disk_is_out(rows(), seen(), {{n(2)}, "n2"}), "");
     EXPECT_EQ(course(), "6+3");
     EXPECT_EQ(which_disk_is_out(rows(), seen(), {{n(1)}, "n1"}), "");
-    EXPECT_EQ(why_missed_together(rows(), {{n(1)}, "n1"}, {}), "");
-    EXPECT_THAT(why_missed_together(rows(), {{n(1), n(2)}, "both"}, {}), HasSubstr("6 of the 9"));
+    EXPECT_EQ(why_unsafe_to_stop_together(rows(), {{n(1)}, "n1"}, {}), "");
+    EXPECT_THAT(why_unsafe_to_stop_together(rows(), {{n(1), n(2)}, "both"}, {}),
+                HasSubstr("6 of the 9"));
     kill(disk_of(2, 3));
     EXPECT_EQ(course(), "");
     EXPECT_EQ(hosts_survived({6, 3}), 1U);

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "base/units.h"
-#include "cluster/layout/layout_keeper.h"
+#include "cluster/layout/layout_controller.h"
 #include "objects/shape.h"
-#include "placement/ladder.h"
+#include "placement/automatic_profile.h"
 #include "placement/usable.h"
 
 namespace hamster::cluster {

@@ -157,7 +157,7 @@ class DurabilitySum {
 
     void begin(std::uint16_t partition) {
         partition_ = partition;
-        const meta::PartitionPlaces& places = (*facts_->places)[partition];
+        const meta::PartitionDisks& places = (*facts_->places)[partition];
         placed_.begin(partition);
         for (std::size_t i = 0; i < places.nodes.size(); ++i) placed_.add(i, places.nodes[i]);
         const SlotBits slots = first_slots(facts_->profile.width());
@@ -243,13 +243,13 @@ Result<void> add_rows(const meta::View& view, DurabilityFacts* facts) {
     TRY_ASSIGN(const auto trust, view.trust());
     if (trust) facts->founder = base::NodeId::from_bytes(trust->founder()).value_or(base::NodeId{});
     if (!facts->places) {
-        std::vector<meta::PartitionPlaces> all;
+        std::vector<meta::PartitionDisks> all;
         all.reserve(base::partitions());
         for (auto& read : view.places_of(0, base::partitions())) {
-            TRY_ASSIGN(meta::PartitionPlaces places, std::move(read));
+            TRY_ASSIGN(meta::PartitionDisks places, std::move(read));
             all.push_back(std::move(places));
         }
-        facts->places = std::make_shared<const std::vector<meta::PartitionPlaces>>(std::move(all));
+        facts->places = std::make_shared<const std::vector<meta::PartitionDisks>>(std::move(all));
     }
     for (const ShardHolder& member : facts->members) {
         for (const auto& gap : member.gaps.shards()) {

@@ -55,7 +55,7 @@ struct DurabilityFacts {
     std::vector<ShardHolder> members;
     meta::BlobCounts counts;  // the damaged blobs are among them
     // These four come from the rows.
-    std::shared_ptr<const std::vector<meta::PartitionPlaces>> places{};  // of every partition
+    std::shared_ptr<const std::vector<meta::PartitionDisks>> places{};  // of every partition
     base::NodeId founder{};
     erasure::Profile profile{};  // of new blobs
     std::map<base::BlobId, DamagedBlob> damaged{};

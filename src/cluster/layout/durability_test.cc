@@ -6,7 +6,7 @@
 #include <set>
 
 #include "base/partitions.h"
-#include "cluster/layout/layout_keeper.h"
+#include "cluster/layout/layout_controller.h"
 #include "meta/testing/layout_scene.h"
 #include "meta/testing/recount.h"
 #include "placement/profile.h"
@@ -28,7 +28,7 @@ struct OneBlob {
 using Ways = std::vector<std::vector<DiskId>>;
 Ways ways_of(const DurabilityFacts& facts, const OneBlob& blob) {
     const meta::BlobKind& kind = blob.is.count.kind;
-    const meta::PartitionPlaces& places = (*facts.places)[blob.partition];
+    const meta::PartitionDisks& places = (*facts.places)[blob.partition];
     Ways ways{{}};
     for (std::uint32_t slot = 0; slot < kind.k + kind.m; ++slot) {
         if (((kind.missing | blob.is.slots) >> slot & 1U) != 0) continue;
@@ -93,8 +93,8 @@ DurabilityFacts random_cluster(Dice& dice) {
             member.gaps.add_partitions(static_cast<std::uint32_t>(dice.below(kFewPartitions)));
         }
     }
-    std::vector<meta::PartitionPlaces> all(kFewPartitions);
-    for (meta::PartitionPlaces& places : all) {
+    std::vector<meta::PartitionDisks> all(kFewPartitions);
+    for (meta::PartitionDisks& places : all) {
         while (places.nodes.size() < 6) {
             const DiskId node = disk_of(1 + dice.below(kNodes - 1));
             if (std::ranges::count(places.nodes, node) == 0) places.nodes.push_back(node);
@@ -105,7 +105,7 @@ DurabilityFacts random_cluster(Dice& dice) {
             if (from != places.nodes[moved]) places.sources.push_back({slot(moved), from});
         }
     }
-    facts.places = std::make_shared<const std::vector<meta::PartitionPlaces>>(std::move(all));
+    facts.places = std::make_shared<const std::vector<meta::PartitionDisks>>(std::move(all));
     facts.counts.resize(kFewPartitions);
     facts.founder = n(1);
     facts.profile = {4, 2};
@@ -203,7 +203,7 @@ class DurabilityOfRows : public LayoutTest {
         if (!is_counted) lost = fail(Code::kUnavailable, "nothing is counted");
         std::map<NodeId, proto::ShardGaps> gaps;
         for (const ShardHolder& member : members_) gaps[member.node] = member.gaps;
-        return why_missed_alone(*read_layout(replica_.view(), nullptr), outage, lost, gaps);
+        return why_unsafe_to_stop_alone(*read_layout(replica_.view(), nullptr), outage, lost, gaps);
     }
     // Blobs: unreadable, then those that survive 0, 1 and 2 nodes.
     Numbers by_nodes() {
@@ -215,7 +215,7 @@ class DurabilityOfRows : public LayoutTest {
     std::string why_not_without(const Numbers& numbers) {
         Outage outage{{}, "zone a"};
         for (const std::uint64_t number : numbers) outage.nodes.insert(n(number));
-        return why_missed_together(*read_layout(replica_.view(), nullptr), outage, {});
+        return why_unsafe_to_stop_together(*read_layout(replica_.view(), nullptr), outage, {});
     }
 
     std::vector<ShardHolder> members_;
@@ -325,7 +325,7 @@ TEST_F(DurabilityOfRows, NodesThatStopTogetherMustLeaveEnoughForReadsAndWrites) 
     proto::Durability::Amount older;
     older.set_blobs(2);
     older.set_bytes(2048);
-    EXPECT_EQ(why_missed_together({}, {{}, "host x"}, older),
+    EXPECT_EQ(why_unsafe_to_stop_together({}, {{}, "host x"}, older),
               "without host x, 2.0 KiB in 2 objects could not be read");
 }
 

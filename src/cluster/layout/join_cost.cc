@@ -12,8 +12,8 @@
 
 #include "base/units.h"
 #include "cluster/layout/crowding.h"
+#include "cluster/layout/forecast.h"
 #include "cluster/layout/layout_facts.h"
-#include "cluster/layout/outlook.h"
 
 namespace hamster::cluster {
 
@@ -44,7 +44,7 @@ std::string domain_text(DomainField field, const std::string& name) {
 // Two outlooks side by side. Each of the three losses is some lines, or empty.
 class Comparison {
   public:
-    Comparison(const Outlook* now, const Outlook* then) : now_(now), then_(then) {}
+    Comparison(const Forecast* now, const Forecast* then) : now_(now), then_(then) {}
 
     [[nodiscard]] std::string new_objects() const {
         return objects("new objects", now_->layout.profile, then_->layout.profile);
@@ -139,17 +139,17 @@ class Comparison {
             domain_text(field, name), most, is.width(), is.m);
     }
 
-    const Outlook* now_;
-    const Outlook* then_;
+    const Forecast* now_;
+    const Forecast* then_;
 };
 
-Outlook joined_by(const Outlook& before, const LayoutNode& newcomer) {
+Forecast joined_by(const Forecast& before, const LayoutNode& newcomer) {
     LayoutFacts layout = before.layout;
     layout.nodes.push_back(newcomer);
     return settle(std::move(layout), before.stored);
 }
 
-std::string profile_advice(const Outlook& now, const LayoutNode& newcomer,
+std::string profile_advice(const Forecast& now, const LayoutNode& newcomer,
                            const HasTime& has_time) {
     const auto profiles = placement::supported_profiles();
     for (std::size_t i = profiles.size(); i-- > 0;) {
@@ -157,11 +157,11 @@ std::string profile_advice(const Outlook& now, const LayoutNode& newcomer,
         const bool fits = profile.width() <= now.nodes.size() && profile.m >= now.layout.profile.m;
         if (!fits || profile == now.layout.pinned) continue;
         // The cluster may not have the level for the others.
-        if (!now.layout.lists_disks() && !placement::is_on_node_ladder(profile)) continue;
+        if (!now.layout.lists_disks() && !placement::is_single_disk_default(profile)) continue;
         if (now.layout.lists_disks() && !has_time()) break;  // a wide table can take a second
         LayoutFacts layout = now.layout;
         layout.pinned = profile;
-        const Outlook then = joined_by(settle(std::move(layout), now.stored), newcomer);
+        const Forecast then = joined_by(settle(std::move(layout), now.stored), newcomer);
         const Comparison both(&now, &then);
         if (!both.keeps_what_is_new() || !both.stored_objects().empty()) continue;
         return fmt::format(
@@ -172,11 +172,11 @@ std::string profile_advice(const Outlook& now, const LayoutNode& newcomer,
 }
 
 // A node like the newcomer, where the fewest are: in the smallest zone, on its smallest host.
-std::optional<LayoutNode> counterweight(const Outlook& outlook, const LayoutNode& newcomer) {
+std::optional<LayoutNode> counterweight(const Forecast& forecast, const LayoutNode& newcomer) {
     std::map<std::string_view, std::size_t> zones;
     std::map<std::string_view, std::size_t> hosts;
     std::set<NodeId> taken{NodeId{}, newcomer.id};
-    for (const placement::Node& node : outlook.nodes) {
+    for (const placement::Node& node : forecast.nodes) {
         ++zones[node.zone];
         ++hosts[node.host];
         taken.insert(node.owner());
@@ -185,7 +185,7 @@ std::optional<LayoutNode> counterweight(const Outlook& outlook, const LayoutNode
         return std::tuple(zones[node.zone], hosts[node.host], std::string_view(node.host));
     };
     const placement::Node* best = nullptr;
-    for (const placement::Node& node : outlook.nodes) {
+    for (const placement::Node& node : forecast.nodes) {
         if (node.host == newcomer.host && node.zone == newcomer.zone) continue;
         if (best == nullptr || rank(node) < rank(*best)) best = &node;
     }
@@ -196,9 +196,9 @@ std::optional<LayoutNode> counterweight(const Outlook& outlook, const LayoutNode
     return LayoutNode{id, "", best->zone, best->host, newcomer.capacity_bytes};
 }
 
-std::string evenness_advice(const Outlook& now, const LayoutNode& newcomer,
+std::string evenness_advice(const Forecast& now, const LayoutNode& newcomer,
                             const HasTime& has_time) {
-    Outlook before = now;
+    Forecast before = now;
     std::string places;
     for (std::size_t added = 0; added < kMostNodesFirst && has_time(); ++added) {
         const auto first = counterweight(before, newcomer);
@@ -208,7 +208,7 @@ std::string evenness_advice(const Outlook& now, const LayoutNode& newcomer,
         places += fmt::format("{} on {}{}", places.empty() ? "a node" : ", then one",
                               domain_text(&placement::Node::host, first->host),
                               first->zone.empty() ? "" : " in zone " + first->zone);
-        const Outlook then = joined_by(before, newcomer);
+        const Forecast then = joined_by(before, newcomer);
         const Comparison both(&now, &then);
         if (!both.keeps_what_is_new()) continue;
         return fmt::format("  - Add nodes evenly: first {}, then this one.{}\n", places,
@@ -220,7 +220,7 @@ std::string evenness_advice(const Outlook& now, const LayoutNode& newcomer,
     return {};
 }
 
-std::string advice_for(const Outlook& now, const Outlook& then, const LayoutNode& newcomer,
+std::string advice_for(const Forecast& now, const Forecast& then, const LayoutNode& newcomer,
                        const HasTime& has_time) {
     if (now.nodes.size() > kMostNodesForAdvice) return {};
     std::string advice = profile_advice(now, newcomer, has_time);
@@ -258,8 +258,8 @@ bool may_cost(std::span<const proto::Node> members, const proto::Node& newcomer)
 
 JoinCost join_cost(LayoutFacts layout, std::vector<Profile> stored, const LayoutNode& newcomer,
                    const HasTime& has_time) {
-    const Outlook now = settle(std::move(layout), std::move(stored));
-    const Outlook then = joined_by(now, newcomer);
+    const Forecast now = settle(std::move(layout), std::move(stored));
+    const Forecast then = joined_by(now, newcomer);
     const Comparison both(&now, &then);
     JoinCost cost;
     cost.losses = both.new_objects() + both.stored_objects() + both.voters();

@@ -3,7 +3,7 @@
 // avoid that. `JoinServer` calls it before it admits a node; any thread may. The reasons are in
 // docs/adr/0042-several-nodes-on-one-host.md.
 //
-// Every remedy that the text suggests was simulated (outlook.h), and keeps what the text says it
+// Every remedy that the text suggests was simulated (forecast.h), and keeps what the text says it
 // keeps.
 #pragma once
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster/layout/crowding.h"
-#include "cluster/layout/outlook.h"
+#include "cluster/layout/forecast.h"
 #include "cluster/testing/scene.h"
 
 namespace hamster::cluster::join_cost_test {
@@ -24,7 +24,7 @@ LayoutNode at(std::size_t number, char place) {
 }
 
 // A settled cluster with a node at each of these places.
-Outlook cluster_at(std::string_view places, std::optional<Profile> pinned = {}) {
+Forecast cluster_at(std::string_view places, std::optional<Profile> pinned = {}) {
     LayoutFacts facts;
     for (const char place : places) facts.nodes.push_back(at(facts.nodes.size() + 1, place));
     facts.table = placement::Table::of_width(1);
@@ -34,16 +34,16 @@ Outlook cluster_at(std::string_view places, std::optional<Profile> pinned = {}) 
     return settle(std::move(facts), {});
 }
 
-JoinCost cost_of(const Outlook& now, char place, std::uint64_t replaces = 0) {
+JoinCost cost_of(const Forecast& now, char place, std::uint64_t replaces = 0) {
     LayoutNode newcomer = at(now.nodes.size() + 1, place);
     if (replaces != 0) newcomer.replaces = testing::id(replaces);
     return join_cost(now.layout, now.stored, newcomer, [] { return true; });
 }
 
-Outlook with_objects(Outlook outlook) {
-    outlook.stored = {outlook.layout.profile};
-    outlook.layout.widest = outlook.layout.profile.width();
-    return outlook;
+Forecast with_objects(Forecast forecast) {
+    forecast.stored = {forecast.layout.profile};
+    forecast.layout.widest = forecast.layout.profile.width();
+    return forecast;
 }
 
 TEST(JoinCost, TheThirdNodeOnOneOfThreeHostsCostsTheHost) {
@@ -66,7 +66,7 @@ TEST(JoinCost, APinnedProfileKeepsTheHost) {
 }
 
 TEST(JoinCost, EvenGrowthCostsOnlyTheObjectsThatAreStored) {
-    const Outlook four = cluster_at("abca");
+    const Forecast four = cluster_at("abca");
     EXPECT_EQ(cost_of(four, 'b').losses, "");
     EXPECT_EQ(cost_of(with_objects(cluster_at("abcab")), 'c').losses, "");
     const JoinCost cost = cost_of(with_objects(four), 'b');
@@ -80,7 +80,7 @@ TEST(JoinCost, EvenGrowthCostsOnlyTheObjectsThatAreStored) {
 }
 
 TEST(JoinCost, AReplacementElsewhereCanCostAZoneAndItsVoters) {
-    const Outlook three = cluster_at("ABC");
+    const Forecast three = cluster_at("ABC");
     EXPECT_EQ(cost_of(three, 'C', 3).losses, "");
     const JoinCost cost = cost_of(three, 'A', 3);
     EXPECT_THAT(cost.losses, HasSubstr("then  1 node, 1 host, no zone (profile 2+1)"));
@@ -114,9 +114,9 @@ TEST(JoinCost, IsNotComputedWhereAllShareAHostOrNoneDo) {
     EXPECT_EQ(cost_of(with_objects(cluster_at("abcd")), 'e').losses, "");
 }
 
-std::vector<std::string> notes_of(const Outlook& outlook) {
-    return crowding_notes(outlook.layout.table, outlook.nodes, outlook.layout.profile,
-                          outlook.stored);
+std::vector<std::string> notes_of(const Forecast& forecast) {
+    return crowding_notes(forecast.layout.table, forecast.nodes, forecast.layout.profile,
+                          forecast.stored);
 }
 
 TEST(Crowding, NamesTheHostThatObjectsDoNotSurvive) {
@@ -124,7 +124,7 @@ TEST(Crowding, NamesTheHostThatObjectsDoNotSurvive) {
                 ElementsAre("losing host a makes objects unreadable: it has more than 2 of their 5 "
                             "shards. Add nodes to other hosts, or choose another profile"));
     EXPECT_THAT(notes_of(cluster_at("aaa")), IsEmpty());
-    Outlook grown = with_objects(cluster_at("abca"));
+    Forecast grown = with_objects(cluster_at("abca"));
     EXPECT_THAT(notes_of(grown), IsEmpty());
     grown.layout.nodes.push_back(at(5, 'b'));
     EXPECT_THAT(notes_of(settle(grown.layout, grown.stored)),

@@ -7,7 +7,7 @@
 #include "cluster/layout/crowding.h"
 #include "cluster/layout/disk_facts.h"
 #include "objects/shape.h"
-#include "placement/ladder.h"
+#include "placement/automatic_profile.h"
 #include "placement/profile.h"
 #include "placement/usable.h"
 
@@ -30,7 +30,7 @@ Result<std::shared_ptr<const LayoutPlaces>> read_places(const meta::View& view,
     read->table = placement::Table::of_width(layout.width());
     auto all = view.places_of(0, base::partitions());
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        TRY_ASSIGN(const meta::PartitionPlaces places, std::move(all[partition]));
+        TRY_ASSIGN(const meta::PartitionDisks places, std::move(all[partition]));
         if (places.nodes.size() != layout.width()) {
             return std::unexpected(corrupt("a partition of another width"));
         }

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cluster/layout/layout_keeper.h"
+#include "cluster/layout/layout_controller.h"
 #include "meta/testing/layout_scene.h"
 #include "meta/testing/recount.h"
 #include "objects/shard_write.h"
@@ -221,19 +221,19 @@ TEST_F(LayoutFactsTest, SomeDrainsCannotBe) {
 
 TEST_F(LayoutFactsTest, WhoMayStop) {
     found(3);
-    EXPECT_EQ(why_missed(rows(), n(2)), "the first layout is about to be made");
+    EXPECT_EQ(why_unsafe_to_stop(rows(), n(2)), "the first layout is about to be made");
     lay(2, 1, {1, 2, 3});
-    EXPECT_EQ(why_missed(rows(), n(2)), "");
+    EXPECT_EQ(why_unsafe_to_stop(rows(), n(2)), "");
     put('a', 10, 1, 2, 0b100);
-    EXPECT_EQ(why_missed(rows(), n(2)), "objects lack shards, which are being rebuilt");
+    EXPECT_EQ(why_unsafe_to_stop(rows(), n(2)), "objects lack shards, which are being rebuilt");
     replica_.apply(fill_slot_of(id16('a', 1), 2, 3, 1));
-    EXPECT_EQ(why_missed(rows(), n(2)), "");
+    EXPECT_EQ(why_unsafe_to_stop(rows(), n(2)), "");
     put('d', 20, 1, 0);
-    EXPECT_THAT(why_missed(rows(), n(2)), HasSubstr("1 blobs have no redundancy"));
+    EXPECT_THAT(why_unsafe_to_stop(rows(), n(2)), HasSubstr("1 blobs have no redundancy"));
     lay(2, 1, {1, 3, 2});
-    EXPECT_THAT(why_missed(rows(), n(2)), HasSubstr("8192 slots are not complete yet"));
+    EXPECT_THAT(why_unsafe_to_stop(rows(), n(2)), HasSubstr("8192 slots are not complete yet"));
     admit(node(4));
-    EXPECT_EQ(why_missed(rows(), n(4)), "");
+    EXPECT_EQ(why_unsafe_to_stop(rows(), n(4)), "");
 }
 
 TEST_F(LayoutFactsTest, WhoMayBeRemoved) {

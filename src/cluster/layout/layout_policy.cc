@@ -11,8 +11,8 @@
 #include "base/assert.h"
 #include "base/partitions.h"
 #include "cluster/layout/disk_roles.h"
+#include "placement/automatic_profile.h"
 #include "placement/first_slots.h"
-#include "placement/ladder.h"
 #include "placement/layout.h"
 #include "placement/usable.h"
 
@@ -114,7 +114,7 @@ class LayoutPolicy {
     [[nodiscard]] bool needs_no_layout() const;
     // Bodies that are only on nodes which are leaving, and which no layout moves yet.
     [[nodiscard]] bool has_leaving_blobs() const;
-    [[nodiscard]] bool has_strangers() const { return disks_.has_strangers(); }
+    [[nodiscard]] bool has_slots_on_lost_disks() const { return disks_.has_slots_on_lost_disks(); }
     // A holder has not come back since a recovery.
     [[nodiscard]] bool is_awaiting() const {
         return std::ranges::any_of(holders_,
@@ -152,7 +152,8 @@ LayoutPolicy::LayoutPolicy(const LayoutFacts& facts) : facts_(facts), disks_(&fa
         const bool may_hold = !disk.leaving && !disk.makes_way() && (disk.has_places || disk.ready);
         return may_hold && !waits_for_places(*disk.node);
     });
-    if (facts.body_bytes > 0 && !has_strangers() && disks_.dead() == nullptr) leave_out_too_small();
+    if (facts.body_bytes > 0 && !has_slots_on_lost_disks() && disks_.dead() == nullptr)
+        leave_out_too_small();
 }
 
 // A small disk may be needed in every partition: as the second one, on a new host, or in place of a
@@ -214,8 +215,8 @@ const LayoutNode& LayoutPolicy::last_replaced(const LayoutNode& node) const {
 // nobody all are dealt out anew.
 bool LayoutPolicy::waits_for_places(const LayoutNode& node) const {
     const LayoutNode* old = find(node.replaces);
-    return !has_places(node.id) && old != nullptr && has_places(old->id) && !has_strangers() &&
-           (!old->leaving || takes_same_places(node, *old));
+    return !has_places(node.id) && old != nullptr && has_places(old->id) &&
+           !has_slots_on_lost_disks() && (!old->leaving || takes_same_places(node, *old));
 }
 
 // A founder with several disks waits for its first layout, also if only one of them works.
@@ -233,7 +234,7 @@ bool LayoutPolicy::has_leaving_blobs() const {
 }
 
 const LayoutNode* LayoutPolicy::awaited_successor() const {
-    if (has_strangers()) return nullptr;
+    if (has_slots_on_lost_disks()) return nullptr;
     for (const auto& [id, node] : nodes_) {
         if (!node->leaving || !has_places(id)) continue;
         const LayoutNode& last = last_replaced(*node);
@@ -299,7 +300,8 @@ LayoutStep LayoutPolicy::dismiss_replaced() const {
         });
         if (!is_empty || find(node->replaces) != nullptr) continue;
         const LayoutNode* by = heir_of(*node);
-        if (by != nullptr) return Dismiss{id, label(*by) + " has replaced " + label(*node)};
+        if (by != nullptr)
+            return RemoveReplacedNode{id, label(*by) + " has replaced " + label(*node)};
     }
     return disks_.dismiss_replaced();
 }
@@ -317,7 +319,7 @@ LayoutStep LayoutPolicy::hand_places_over() const {
     for (const auto& [id, node] : nodes_) {
         if (!node->leaving || !has_places(id)) continue;
         const LayoutNode* by = successor_of(*node);
-        if (by == nullptr || has_places(by->id) || has_strangers()) continue;
+        if (by == nullptr || has_places(by->id) || has_slots_on_lost_disks()) continue;
         if (!takes_same_places(*by, *node)) continue;
         auto table =
             placement::replace(facts_.table, base::first_disk_of(id), base::first_disk_of(by->id));
@@ -366,7 +368,7 @@ LayoutStep LayoutPolicy::change_while_dead() const {
 // until then, as far as they are there. Where most nodes are gone for good, the rest goes on with
 // the places it has, and with what its number can bear; what is missing returns with new nodes.
 LayoutStep LayoutPolicy::change_while_too_few() const {
-    if (!has_strangers()) {
+    if (!has_slots_on_lost_disks()) {
         return narrow_profile(holders_, "there are too few " + unit() + "s for wider ones");
     }
     const Roles all = all_with_places();
@@ -429,7 +431,7 @@ LayoutStep LayoutPolicy::narrow_profile(const Roles& disks, std::string_view why
 // begins: what is left of their blobs is to become whole again.
 LayoutStep LayoutPolicy::change_reencode() const {
     if (holders_.empty() || is_awaiting()) return {};
-    const bool may_begin = facts_.profile.width() <= holders_.size() && !has_strangers();
+    const bool may_begin = facts_.profile.width() <= holders_.size() && !has_slots_on_lost_disks();
     const bool is_needed = may_begin && is_too_few() && !awaits_successor();
     const bool all = is_needed || (facts_.reencode && facts_.reencodes_all);
     if (!facts_.reencode && !is_needed) {
@@ -499,7 +501,7 @@ std::string LayoutPolicy::hindrance() const {
     }
     if (!too_small_.empty()) return too_small_.front()->name + " is too small; " + kTooSmall;
     if (!is_too_few()) return {};
-    if (has_strangers() && all_with_places().size() < facts_.widest) {
+    if (has_slots_on_lost_disks() && all_with_places().size() < facts_.widest) {
         return fmt::format(
             "objects need {0} {2}s and there are {1}: add {2}s, or let `hamster "
             "optimize` store anew those that can be read",

@@ -3,10 +3,10 @@
 // partition in the table. The functions are pure and may be called on any thread. The reasons are
 // in docs/adr/0017-the-layout-follows-the-members.md.
 //
-// The leader (`LayoutKeeper`) calls it after every step and whenever a fact changes. All inputs are
-// in the metadata or in fresh health reports, so a new leader continues where the old one stopped.
-// While the facts stay the same, the steps end once all shards have moved and all blobs are
-// re-encoded.
+// The leader (`LayoutController`) calls it after every step and whenever a fact changes. All inputs
+// are in the metadata or in fresh health reports, so a new leader continues where the old one
+// stopped. While the facts stay the same, the steps end once all shards have moved and all blobs
+// are re-encoded.
 #pragma once
 
 #include <cstdint>
@@ -109,17 +109,17 @@ struct StopReencode {
     std::string why;
 };
 // Remove the node from the cluster.
-struct Dismiss {
+struct RemoveReplacedNode {
     NodeId node;
     std::string why;
 };
 // Remove the disk from its node.
-struct DismissDisk {
+struct RemoveReplacedDisk {
     DiskId disk;
     std::string why;
 };
 using LayoutStep = std::variant<std::monostate, PutTable, BeginLeaving, StartReencode, StopReencode,
-                                Dismiss, DismissDisk>;
+                                RemoveReplacedNode, RemoveReplacedDisk>;
 
 // May take as long as placement::compute(): not for a control loop.
 LayoutStep next_layout_step(const LayoutFacts& facts);

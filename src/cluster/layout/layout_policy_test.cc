@@ -161,7 +161,7 @@ void Scene::perform(const LayoutStep& step) {
         facts.reencode.reset();
         facts.is_reencoded = false;
     }
-    if (const auto* dismiss = std::get_if<Dismiss>(&step)) {
+    if (const auto* dismiss = std::get_if<RemoveReplacedNode>(&step)) {
         const std::uint64_t number = number_of(dismiss->node);
         ASSERT_TRUE(at(number).leaving && !at(number).votes && !at(number).holds_blobs);
         ASSERT_FALSE(placed().contains(number));
@@ -182,7 +182,7 @@ std::string words(const LayoutStep& step) {
         return "*" + placement::to_string(start->profile);
     }
     if (std::holds_alternative<StopReencode>(step)) return ".";
-    return "-" + std::to_string(number_of(std::get<Dismiss>(step).node));
+    return "-" + std::to_string(number_of(std::get<RemoveReplacedNode>(step).node));
 }
 
 // All steps in words, with what goes on by itself done after each: profile/width of a table, "v2"

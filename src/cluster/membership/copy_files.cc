@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/encoding.h"
-#include "base/summed.h"
+#include "base/file_checksum.h"
 
 namespace hamster::cluster {
 
@@ -23,7 +23,7 @@ std::string encode_birth(const runtime::Inode& inode) {
     std::string out{kBirthVersion, static_cast<char>(inode.is_number_lasting)};
     base::put_be64(out, inode.number);
     base::put_be64(out, inode.born_ns);
-    return base::with_sum(out);
+    return base::with_checksum(out);
 }
 
 std::optional<runtime::Inode> decode_birth(std::string_view content) {
@@ -38,7 +38,7 @@ std::optional<runtime::Inode> decode_birth(std::string_view content) {
 // Empty: it is missing or damaged.
 Task<std::string> read_copy_file(runtime::Disk* disk, std::string_view name) {
     const auto text = co_await runtime::read_file(disk, std::string(name), kMaxCopyFileBytes);
-    co_return text ? base::without_sum(*text).value_or("") : "";
+    co_return text ? base::verify_and_strip_checksum(*text).value_or("") : "";
 }
 
 // A rename keeps the inode, so the file is true from the moment at which it has its name.
@@ -82,7 +82,7 @@ Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk) {
 }
 
 Task<Result<void>> mark_copy(runtime::Disk* disk, std::string_view original_address) {
-    return runtime::write_file(disk, std::string(kCopyFile), base::with_sum(original_address));
+    return runtime::write_file(disk, std::string(kCopyFile), base::with_checksum(original_address));
 }
 
 Task<Result<void>> mark_isolated(runtime::Disk* disk) {

@@ -29,7 +29,7 @@ Task<bool> original_answers(runtime::World* control, CopyGuard::Start start, std
     if (shown.empty()) co_return false;
     const auto certificate = crypto::Certificate::from_der(base::as_bytes(shown.front()));
     if (!certificate) co_return false;
-    const auto vouched = vouched_by(*credentials, *certificate);
+    const auto vouched = verify_issued_by(*credentials, *certificate);
     if (!vouched) co_return false;
     const auto identity = vouched->at(0);
     if (!identity.has_value() || identity->node != self) co_return false;
@@ -69,7 +69,7 @@ Task<Result<void>> CopyGuard::examine(Start start) {
                  provenance_ == Provenance::kIsolated ? "an isolated" : "a");
         co_return Result<void>{};
     }
-    outlet_.open();
+    egress_gate_.open();
     (void)co_await note_original();  // a full disk stops no start: the chore tries again
     co_return Result<void>{};
 }
@@ -105,7 +105,7 @@ Task<Result<void>> CopyGuard::confirm_move() {
 
 void CopyGuard::become_original() {
     provenance_ = Provenance::kOriginal;
-    outlet_.open();
+    egress_gate_.open();
 }
 
 Task<Result<void>> CopyGuard::note_original() {

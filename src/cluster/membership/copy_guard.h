@@ -16,7 +16,7 @@
 
 #include "cluster/trust/sealed_file.h"
 #include "cluster/trust/trust.h"
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "rpc/hello.h"
 #include "runtime/sync.h"
 #include "runtime/world.h"
@@ -51,8 +51,8 @@ class CopyGuard {
 
     [[nodiscard]] rpc::Provenance provenance() const { return provenance_; }
     // The id of this copy, for the field Command.copy; 0 on the original.
-    [[nodiscard]] std::uint64_t mark() const { return outlet_.is_open() ? 0 : mark_; }
-    [[nodiscard]] const jobs::Outlet* outlet() const { return &outlet_; }
+    [[nodiscard]] std::uint64_t mark() const { return egress_gate_.is_open() ? 0 : mark_; }
+    [[nodiscard]] const jobs::EgressGate* egress_gate() const { return &egress_gate_; }
 
   private:
     runtime::Task<bool> must_keep_apart(Start start, std::string original_address);
@@ -66,7 +66,7 @@ class CopyGuard {
     bool has_flag_ = false;
     bool is_noted_ = false;
     runtime::Semaphore turn_{1};  // serializes writes of the marker files
-    jobs::Outlet outlet_;
+    jobs::EgressGate egress_gate_;
 };
 
 }  // namespace hamster::cluster

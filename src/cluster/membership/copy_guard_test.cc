@@ -67,7 +67,7 @@ struct GuardScene {
     Provenance start(CopyGuard::Start how = {}) {
         boot();
         run(guard->examine(std::move(how)));
-        EXPECT_EQ(guard->outlet()->is_open(), guard->provenance() == Provenance::kOriginal);
+        EXPECT_EQ(guard->egress_gate()->is_open(), guard->provenance() == Provenance::kOriginal);
         return guard->provenance();
     }
     void copy() {
@@ -113,9 +113,9 @@ TEST(CopyGuard, OnlyAnOriginalVouchesForACopy) {
     scene.copy();
     scene.start();
     scene.guard->meet(Provenance::kCopied);
-    EXPECT_FALSE(scene.guard->outlet()->is_open());
+    EXPECT_FALSE(scene.guard->egress_gate()->is_open());
     scene.guard->meet(Provenance::kOriginal);
-    EXPECT_TRUE(scene.guard->outlet()->is_open());
+    EXPECT_TRUE(scene.guard->egress_gate()->is_open());
 }
 
 TEST(CopyGuard, ACopyThatIsRecoveredAtAnotherAddressIsIsolated) {

@@ -1,7 +1,7 @@
 // Detects members that run twice because somebody has started a copy of a data directory. Every
 // process sends a random id of its own in health requests and responses. After a restart the old id
-// never appears again, whereas two live processes keep alternating. `MixupKeeper` feeds it and
-// reports the result. It does no I/O and is not thread-safe.
+// never appears again, whereas two live processes keep alternating. `MisconfigDetector` feeds it
+// and reports the result. It does no I/O and is not thread-safe.
 #pragma once
 
 #include <map>

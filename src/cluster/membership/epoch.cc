@@ -8,8 +8,8 @@
 
 #include "base/advice.h"
 #include "base/encoding.h"
+#include "base/file_checksum.h"
 #include "base/log.h"
-#include "base/summed.h"
 
 namespace hamster::cluster {
 
@@ -52,14 +52,15 @@ Task<void> spare_epoch(runtime::Disk* disk, std::string text) {
 // The bytes of the file, which is restored if its spare is known to be a copy of it.
 Task<Result<std::string>> read_epoch(runtime::Disk* disk) {
     auto text = co_await runtime::read_file(disk, std::string(kEpochFile), kMaxEpochBytes);
-    if (text ? base::without_sum(*text).has_value() : text.error().code != Code::kIo)
+    if (text ? base::verify_and_strip_checksum(*text).has_value() : text.error().code != Code::kIo)
         co_return text;
     const std::string stamp = co_await stamp_of_epoch(disk);
     const auto spare = co_await runtime::read_file(disk, kSpareEpochFile, kMaxEpochBytes);
     if (stamp.empty() || !spare || spare->size() < stamp.size()) co_return text;
     const std::string copy = spare->substr(stamp.size());
-    const bool has_same_sum = text && text->starts_with(copy.substr(0, base::kSumOfFileBytes));
-    if (!base::without_sum(copy) || !(spare->starts_with(stamp) || has_same_sum)) co_return text;
+    const bool has_same_sum = text && text->starts_with(copy.substr(0, base::kFileChecksumBytes));
+    if (!base::verify_and_strip_checksum(copy) || !(spare->starts_with(stamp) || has_same_sum))
+        co_return text;
     CO_TRY(co_await runtime::write_file(disk, std::string(kEpochFile), copy));
     LOG_ERROR("cluster", "{} was {}, and is restored from {}. Check the disk", kEpochFile,
               text ? "damaged" : "unreadable", kSpareEpochFile);
@@ -77,7 +78,7 @@ Task<Result<proto::Epoch>> load_epoch(runtime::Disk* disk) {
             fmt::format("{} is unreadable: {}", kEpochFile, text.error().context));
     }
     if (!text && text.error().code != Code::kTooLarge) co_return std::unexpected(text.error());
-    const auto content = base::without_sum(text.value_or(""));
+    const auto content = base::verify_and_strip_checksum(text.value_or(""));
     proto::Epoch epoch;
     const bool is_whole = content && epoch.ParseFromString(*content) &&
                           static_cast<std::size_t>(epoch.steps_size()) <= rpc::kMaxEpochSteps;
@@ -94,7 +95,7 @@ Task<Result<void>> store_epoch(runtime::Disk* disk, proto::Epoch epoch) {
     auto done = co_await disk->remove(kSpareEpochFile);
     if (done) done = co_await disk->sync_dir("");
     if (!done && done.error().code != Code::kNotFound) co_return done;
-    const std::string text = base::with_sum(epoch.SerializeAsString());
+    const std::string text = base::with_checksum(epoch.SerializeAsString());
     done = co_await runtime::write_file(disk, std::string(kEpochFile), text);
     if (done) co_await spare_epoch(disk, text);
     co_return done;
@@ -117,10 +118,11 @@ void add_step(proto::Epoch* epoch, rpc::EpochStep step) {
 }
 
 // The operator who ran `recover` agreed to lose the changes made before it, but no later ones.
-Meeting judge_meeting(const rpc::Epoch& ours, const rpc::Epoch& theirs, std::uint64_t changed_ms) {
-    if (step_after(theirs, ours)) return Meeting::kOursIsLater;
+EpochOrder compare_epochs(const rpc::Epoch& ours, const rpc::Epoch& theirs,
+                          std::uint64_t changed_ms) {
+    if (step_after(theirs, ours)) return EpochOrder::kOursIsLater;
     const auto missed = step_after(ours, theirs);
-    return missed && changed_ms <= missed->at_ms ? Meeting::kFollow : Meeting::kStandOff;
+    return missed && changed_ms <= missed->at_ms ? EpochOrder::kFollow : EpochOrder::kSplitBrain;
 }
 
 }  // namespace hamster::cluster

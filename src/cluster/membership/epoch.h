@@ -27,14 +27,15 @@ rpc::Epoch steps_of(const proto::Epoch& epoch);
 void add_step(proto::Epoch* epoch, rpc::EpochStep step);
 
 // What a node does when it meets a node of another epoch.
-enum class Meeting : std::uint8_t {
+enum class EpochOrder : std::uint8_t {
     kOursIsLater,  // the other node must adopt our epoch
     kFollow,       // this node must adopt the other node's epoch
     // Split brain: each side has changes that the other lacks, so the operator must choose.
-    kStandOff,
+    kSplitBrain,
 };
 // Compares two different epochs. `changed_ms` is the cluster time of the last change of an object
 // here.
-Meeting judge_meeting(const rpc::Epoch& ours, const rpc::Epoch& theirs, std::uint64_t changed_ms);
+EpochOrder compare_epochs(const rpc::Epoch& ours, const rpc::Epoch& theirs,
+                          std::uint64_t changed_ms);
 
 }  // namespace hamster::cluster

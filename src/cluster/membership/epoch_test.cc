@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/summed.h"
+#include "base/file_checksum.h"
 #include "cluster/membership/voter_policy.h"
 #include "runtime/sim/simulator.h"
 
@@ -15,21 +15,21 @@ const rpc::Epoch kTwice{{7, 1000}, {9, 2000}};
 const rpc::Epoch kOther{{8, 1500}};
 
 TEST(Epoch, TheEarlierOneFollows) {
-    EXPECT_EQ(judge_meeting(kFirst, kOnce, 1000), Meeting::kFollow);
-    EXPECT_EQ(judge_meeting(kFirst, kTwice, 0), Meeting::kFollow);
-    EXPECT_EQ(judge_meeting(kOnce, kTwice, 1999), Meeting::kFollow);
-    EXPECT_EQ(judge_meeting(kOnce, kFirst, 5000), Meeting::kOursIsLater);
-    EXPECT_EQ(judge_meeting(kTwice, kOnce, 0), Meeting::kOursIsLater);
+    EXPECT_EQ(compare_epochs(kFirst, kOnce, 1000), EpochOrder::kFollow);
+    EXPECT_EQ(compare_epochs(kFirst, kTwice, 0), EpochOrder::kFollow);
+    EXPECT_EQ(compare_epochs(kOnce, kTwice, 1999), EpochOrder::kFollow);
+    EXPECT_EQ(compare_epochs(kOnce, kFirst, 5000), EpochOrder::kOursIsLater);
+    EXPECT_EQ(compare_epochs(kTwice, kOnce, 0), EpochOrder::kOursIsLater);
 }
 
 TEST(Epoch, WhatWasWrittenAfterARecoveryIsNotGivenUp) {
-    EXPECT_EQ(judge_meeting(kFirst, kOnce, 1001), Meeting::kStandOff);
-    EXPECT_EQ(judge_meeting(kFirst, kTwice, 1500), Meeting::kStandOff);
+    EXPECT_EQ(compare_epochs(kFirst, kOnce, 1001), EpochOrder::kSplitBrain);
+    EXPECT_EQ(compare_epochs(kFirst, kTwice, 1500), EpochOrder::kSplitBrain);
 }
 
 TEST(Epoch, OfTwoRecoveriesNeitherWins) {
-    EXPECT_EQ(judge_meeting(kOnce, kOther, 0), Meeting::kStandOff);
-    EXPECT_EQ(judge_meeting(kOther, kTwice, 0), Meeting::kStandOff);
+    EXPECT_EQ(compare_epochs(kOnce, kOther, 0), EpochOrder::kSplitBrain);
+    EXPECT_EQ(compare_epochs(kOther, kTwice, 0), EpochOrder::kSplitBrain);
 }
 
 TEST(Epoch, TheLongestFitsIntoAHello) {
@@ -44,7 +44,7 @@ TEST(Epoch, TheLongestFitsIntoAHello) {
     EXPECT_EQ(hello.epoch.front().id, 101 - rpc::kMaxEpochSteps);
     EXPECT_EQ(rpc::decode_hello(rpc::encode_hello(hello)), hello);
     hello.sought = {*NodeId::from_bytes(std::string(16, 'n')), std::string(16, 'm'),
-                    std::string(rpc::Sought::kMaxName, 'x')};
+                    std::string(rpc::DialTarget::kMaxName, 'x')};
     const std::string bytes = rpc::encode_hello(hello);
     EXPECT_EQ(rpc::decode_hello(bytes), hello);
     EXPECT_FALSE(rpc::decode_hello(bytes.substr(0, bytes.size() - 1)));
@@ -68,7 +68,7 @@ runtime::Task<void> damage_epochs(runtime::sim::Machine* machine) {
         EXPECT_TRUE(loaded && loaded->floor_index() == 7) << how;
     }
     epoch.set_floor_index(9);  // by an older release
-    done = co_await runtime::write_file(disk, name, base::with_sum(epoch.SerializeAsString()));
+    done = co_await runtime::write_file(disk, name, base::with_checksum(epoch.SerializeAsString()));
     machine->make_unreadable(name, 0);
     const auto loaded = co_await load_epoch(disk);
     EXPECT_TRUE(done && !loaded);
@@ -98,7 +98,7 @@ TEST(Returning, LeavesTheMembershipBeforeItTakesPartAgain) {
     facts.nodes[1].is_returning = true;
     facts.members = std::get<Change>(next_step(facts)).next;
     EXPECT_FALSE(facts.members.contains(id_of('b')));
-    EXPECT_EQ(std::get<LetReturn>(next_step(facts)).node, id_of('b'));
+    EXPECT_EQ(std::get<AllowRejoin>(next_step(facts)).node, id_of('b'));
     facts.nodes[1].is_returning = false;
     EXPECT_TRUE(std::get<Change>(next_step(facts)).next.learners.contains(id_of('b')));
 }

@@ -33,7 +33,7 @@ Task<Result<void>> read_exactly(runtime::Stream* stream, base::MutableBytes out)
 }
 
 // Judged at the time when the token expires: this machine's clock may be wrong.
-Result<void> judge_member(const runtime::Stream& stream, const crypto::TokenTerms& terms) {
+Result<void> judge_member(const runtime::Stream& stream, const crypto::TokenClaims& terms) {
     const std::vector<std::string> shown = stream.peer_certificates();
     if (shown.size() < 2) return fail(Code::kDenied, "it is no member of a cluster");
     TRY_ASSIGN(auto certificate, crypto::Certificate::from_der(base::as_bytes(shown[0])));
@@ -54,8 +54,8 @@ Result<crypto::ClusterCa> read_ca(const std::string& der) {
 
 // The member has proved itself, so its word on the CA counts: another one than it shows may be in
 // use by now.
-Result<Welcome> read_welcome(const std::string& bytes, const crypto::SigningKey& key,
-                             const proto::Node& self, const crypto::TokenTerms& terms) {
+Result<JoinGrant> read_grant(const std::string& bytes, const crypto::SigningKey& key,
+                             const proto::Node& self, const crypto::TokenClaims& terms) {
     proto::JoinReply reply;
     if (!reply.ParseFromString(bytes)) return fail(Code::kInvalid, "its answer cannot be read");
     if (!reply.error().empty()) {
@@ -78,7 +78,7 @@ Result<Welcome> read_welcome(const std::string& bytes, const crypto::SigningKey&
     if (!is_ours || !secret) {
         return fail(Code::kInvalid, "it answered with a certificate that is not ours");
     }
-    Welcome welcome{
+    JoinGrant welcome{
         std::move(ca), std::move(certificate),
         *secret,       std::move(*reply.mutable_acquaintances()),
         std::nullopt,  crypto::Key256::from_bytes(base::as_bytes(reply.other_secret()))};
@@ -90,7 +90,7 @@ Result<Welcome> read_welcome(const std::string& bytes, const crypto::SigningKey&
 }
 
 proto::JoinRequest request_of(const crypto::JoinToken& token, const crypto::SigningKey& key,
-                              const proto::Node& self, const JoinWishes& wishes) {
+                              const proto::Node& self, const JoinOptions& wishes) {
     proto::JoinRequest request;
     request.set_cluster_id(std::string(token.terms.cluster.view()));
     request.set_token_id(std::string(token.proof.id.view()));
@@ -104,13 +104,13 @@ proto::JoinRequest request_of(const crypto::JoinToken& token, const crypto::Sign
 }
 
 struct Outcome {
-    std::optional<Welcome> welcome;
+    std::optional<JoinGrant> welcome;
     Error error;
     bool is_final = false;  // the cluster has spoken
 };
 
 Task<Outcome> ask(runtime::World* control, std::string address, crypto::JoinToken token,
-                  crypto::SigningKey key, proto::Node self, JoinWishes wishes) {
+                  crypto::SigningKey key, proto::Node self, JoinOptions wishes) {
     Outcome outcome;
     const auto nobody = std::make_shared<const runtime::NodeTls>();
     auto connected = co_await control->network.connect_node(address, nobody,
@@ -137,7 +137,7 @@ Task<Outcome> ask(runtime::World* control, std::string address, crypto::JoinToke
         outcome.error = reply.error();
         co_return outcome;
     }
-    auto welcome = read_welcome(*reply, key, self, token.terms);
+    auto welcome = read_grant(*reply, key, self, token.terms);
     if (welcome) {
         outcome.welcome = std::move(*welcome);
     } else {
@@ -172,8 +172,8 @@ Task<Result<std::string>> read_message(runtime::Stream* stream, std::size_t limi
     co_return message;
 }
 
-Task<Result<Welcome>> join(runtime::World* control, crypto::JoinToken token, crypto::SigningKey key,
-                           proto::Node self, JoinWishes wishes) {
+Task<Result<JoinGrant>> join(runtime::World* control, crypto::JoinToken token,
+                             crypto::SigningKey key, proto::Node self, JoinOptions wishes) {
     std::string troubles;
     for (const std::string& address : token.terms.addresses) {
         auto outcome = co_await ask(control, address, token, key, self, wishes);

@@ -28,7 +28,7 @@ runtime::Task<Result<void>> write_message(runtime::Stream* stream, std::string m
 runtime::Task<Result<std::string>> read_message(runtime::Stream* stream, std::size_t limit);
 
 // The credentials and the secret that a member gave to a newcomer.
-struct Welcome {
+struct JoinGrant {
     crypto::ClusterCa ca;
     crypto::Certificate certificate;
     crypto::Key256 secret;
@@ -40,7 +40,7 @@ struct Welcome {
     std::string survives_less = {};
 };
 
-struct JoinWishes {
+struct JoinOptions {
     std::string replaces = {};  // the member whose place it takes; empty: nobody's
     bool minds_less = false;    // do not join if that would reduce fault tolerance
 };
@@ -49,7 +49,7 @@ struct JoinWishes {
 // good. `self` has the id, name, labels and addresses. Fails with kDenied if refused, with
 // kPrecondition if the join would reduce fault tolerance (the context says how, in several lines),
 // and with kUnavailable if no member was reached. After an error the token is not used up.
-runtime::Task<Result<Welcome>> join(runtime::World* control, crypto::JoinToken token,
-                                    crypto::SigningKey key, proto::Node self, JoinWishes wishes);
+runtime::Task<Result<JoinGrant>> join(runtime::World* control, crypto::JoinToken token,
+                                      crypto::SigningKey key, proto::Node self, JoinOptions wishes);
 
 }  // namespace hamster::cluster

@@ -88,7 +88,7 @@ Result<bool> has_good_token(const meta::View& view, const proto::JoinRequest& re
 }
 
 bool has_fitting_disks(const std::vector<proto::Node>& members, const proto::Node& newcomer) {
-    if (meta::flaw_of_disks(newcomer)) return false;
+    if (meta::disks_error(newcomer)) return false;
     meta::DiskMap disks(members);
     const std::size_t sum = disks.all().size() + meta::disks_of(newcomer).size();
     disks.add(newcomer);
@@ -141,7 +141,7 @@ Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string fi
     CO_TRY_ASSIGN(const meta::View view, co_await group_->view());
     CO_TRY_ASSIGN(const crypto::Issuer issuer, open_issuer(view, *secrets_));
     CO_TRY_ASSIGN(const auto nodes, view.nodes());
-    crypto::TokenTerms terms;
+    crypto::TokenClaims terms;
     terms.cluster = issuer.ca().cluster();
     terms.ca = issuer.ca().certificate().fingerprint();
     terms.expires_ms = group_->stamp_now() + life_ms;

@@ -41,7 +41,7 @@ class JoinServer {
     // kMaxTokenAddresses addresses of members, beginning with `first`.
     runtime::Task<Result<MintedToken>> mint(std::uint64_t life_ms, std::string first,
                                             meta::Group* through = nullptr);
-    // Sets the handler for discovery requests of peers (peer_talk.h). Call it before serve().
+    // Sets the handler for discovery requests of peers (discovery.h). Call it before serve().
     using AnswerPeer = std::function<runtime::Task<proto::JoinReply>(proto::PeerMessage)>;
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }
     // A node that joins a copy of a cluster inherits that state; see copy_guard.h.

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "base/address.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/node_rules.h"
 

@@ -1,6 +1,6 @@
 // Computes the highest format level (the formats that all nodes can read) that the cluster can have
 // now, and which members keep it from a higher one: those that run an older release, are down, or
-// hold the level back (docs/adr/0019). `LevelKeeper` acts on the result. A pure function.
+// hold the level back (docs/adr/0019). `LevelController` acts on the result. A pure function.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // Records the Raft state (term, vote, last index) with which this node began each of its recent
 // runs. A run lasts from a start, or from a detected rollback, to the next one. With this record
-// the rollback detector (witness.h) can tell, even many restarts later, that another member has
-// seen this node in a state which it has since forgotten. The functions only work on the message
-// that witness_file.h stores; docs/formats/raft-messages.md has the rule.
+// the rollback detector (rollback_detector.h) can tell, even many restarts later, that another
+// member has seen this node in a state which it has since forgotten. The functions only work on the
+// message that rollback_file.h stores; docs/formats/raft-messages.md has the rule.
 #pragma once
 
 #include <cstdint>

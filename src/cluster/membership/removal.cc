@@ -98,9 +98,9 @@ Task<Result<std::string>> Removal::why_still_needed(NodeId node) {
             member != status.members().end() && may_hold_shards(member->health());
         if (!holds_some) co_return std::string();
         std::string why = why_needed(status, *member);
-        if (look == kLooksAtShards || (look > 0 && why.empty())) co_return why;
+        if (look == kShardCheckRetries || (look > 0 && why.empty())) co_return why;
         if (stopping_) co_return fail(Code::kUnavailable, "the node is stopping");
-        co_await control_->clock.sleep(kHeardAnew);
+        co_await control_->clock.sleep(kFreshHealthAfter);
     }
 }
 

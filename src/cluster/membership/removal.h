@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "base/result.h"
-#include "cluster/layout/layout_keeper.h"
+#include "cluster/layout/layout_controller.h"
 #include "cluster/transport/roster.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"
@@ -20,10 +20,10 @@ namespace hamster::cluster {
 
 // The leader polls each node every second, so after this delay its information is newer than the
 // request.
-inline constexpr runtime::Micros kHeardAnew = std::chrono::milliseconds(1300);
+inline constexpr runtime::Micros kFreshHealthAfter = std::chrono::milliseconds(1300);
 // How often the check is repeated. That takes longer than a round of repair, which ends transient
 // problems.
-inline constexpr int kLooksAtShards = 6;
+inline constexpr int kShardCheckRetries = 6;
 
 // What is lost if a node is removed without being drained completely.
 struct NodeLoss {
@@ -42,7 +42,8 @@ class Removal {
 
     // The pointers outlive it.
     Removal(runtime::World* control, meta::Replica* replica, const Roster* roster,
-            LayoutKeeper* layout, NodeId self, AnswersSomebody answers_somebody, AskStatus status)
+            LayoutController* layout, NodeId self, AnswersSomebody answers_somebody,
+            AskStatus status)
         : control_(control),
           replica_(replica),
           roster_(roster),
@@ -80,7 +81,7 @@ class Removal {
     runtime::World* control_;
     meta::Replica* replica_;
     const Roster* roster_;
-    LayoutKeeper* layout_;
+    LayoutController* layout_;
     const NodeId self_id_;
     const AnswersSomebody answers_somebody_;
     const AskStatus status_;

@@ -27,17 +27,17 @@ Task<std::vector<Surveyed>> survey(runtime::World* control, NodeId self, Credent
     for (const auto& [id, node] : nodes) *known.add_nodes() = node;
     Roster roster;
     roster.know(known);
-    const Homecoming homecoming(control, std::move(epoch));
+    const Rejoin rejoin(control, std::move(epoch));
     const Links::Loops no_bodies{{control}, 0};
     const auto facts = co_await read_copy_facts(&control->disk);
     CopyGuard guard(control, facts ? facts->provenance : rpc::Provenance::kCopied);
-    Links links(control, no_bodies, self, std::move(credentials), &roster, &homecoming);
+    Links links(control, no_bodies, self, std::move(credentials), &roster, &rejoin);
     links.attach(&guard);
     std::set<NodeId> gone_on;
-    links.on_meeting([&](NodeId node, const rpc::Epoch& theirs) {
-        const rpc::Epoch ours = steps_of(homecoming.epoch());
+    links.on_handshake([&](NodeId node, const rpc::Epoch& theirs) {
+        const rpc::Epoch ours = steps_of(rejoin.epoch());
         const bool is_other = !rpc::is_same_epoch(ours, theirs);
-        if (is_other && judge_meeting(ours, theirs, 0) != Meeting::kOursIsLater) {
+        if (is_other && compare_epochs(ours, theirs, 0) != EpochOrder::kOursIsLater) {
             gone_on.insert(node);
         }
     });

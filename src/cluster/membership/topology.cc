@@ -152,7 +152,7 @@ Result<void> can_stop(const Facts& facts, const Outage& outage) {
     if (const auto* change = std::get_if<Change>(&step)) {
         return refuse("a change of the membership is due: " + change->why);
     }
-    if (const auto* hand_over = std::get_if<HandOver>(&step)) {
+    if (const auto* hand_over = std::get_if<TransferLeadership>(&step)) {
         return refuse("the leader is about to change: " + hand_over->why);
     }
     return {};

@@ -1,7 +1,7 @@
 // Evaluates the cluster's Raft quorum and failure domains for the operator: whether a node, host or
 // zone can be stopped (`hamster can-stop`), and warnings for `hamster status`, such as that most
-// voters share one host. Whether objects stay readable is checked elsewhere (layout_keeper.h). The
-// functions are pure and may be called on any thread.
+// voters share one host. Whether objects stay readable is checked elsewhere (layout_controller.h).
+// The functions are pure and may be called on any thread.
 #pragma once
 
 #include <set>

@@ -40,7 +40,7 @@ class Policy {
     [[nodiscard]] Step drop_removed() const;
     [[nodiscard]] Step drop_returning() const;
     [[nodiscard]] Step add_learner() const;
-    [[nodiscard]] Step let_return() const;
+    [[nodiscard]] Step allow_rejoin() const;
     [[nodiscard]] Step leave_dying_disk() const;
     [[nodiscard]] Step promote() const;
     [[nodiscard]] Step demote() const;
@@ -105,7 +105,7 @@ Step Policy::hand_over(std::string why) const {
     std::set<NodeId> rest = facts_.members.voters;
     rest.erase(facts_.leader);
     if (to == nullptr || !has_quorum(rest)) return {};
-    return HandOver{to->id, std::move(why)};
+    return TransferLeadership{to->id, std::move(why)};
 }
 
 Step Policy::make_voter(const NodeFacts& node, std::string why) const {
@@ -141,7 +141,7 @@ std::size_t Policy::wanted() const {
 Step Policy::next() const {
     if (facts_.change_pending || nodes_.empty()) return {};
     for (const auto rule : {&Policy::drop_removed, &Policy::drop_returning, &Policy::add_learner,
-                            &Policy::let_return, &Policy::leave_dying_disk}) {
+                            &Policy::allow_rejoin, &Policy::leave_dying_disk}) {
         Step step = (this->*rule)();
         if (!std::holds_alternative<std::monostate>(step)) return step;
     }
@@ -184,10 +184,10 @@ Step Policy::drop_returning() const {
     return {};
 }
 
-Step Policy::let_return() const {
+Step Policy::allow_rejoin() const {
     for (const auto& [id, node] : nodes_) {
         const bool is_out = !facts_.members.contains(id);
-        if (node->is_returning && node->reachable && is_out) return LetReturn{id};
+        if (node->is_returning && node->reachable && is_out) return AllowRejoin{id};
     }
     return {};
 }
@@ -210,7 +210,7 @@ Step Policy::leave_dying_disk() const {
     if (leader == nodes_.end() || !leader->second->is_degraded) return {};
     const NodeFacts* to = heir();
     if (to == nullptr || unfitness_of(*to) != unfitness_of(NodeFacts{})) return {};
-    return HandOver{to->id, "the disk of the leader is dying"};
+    return TransferLeadership{to->id, "the disk of the leader is dying"};
 }
 
 Step Policy::promote() const {
@@ -285,6 +285,6 @@ std::size_t voters_wanted(std::size_t nodes) {
 
 Step next_step(const Facts& facts) { return Policy(facts).next(); }
 
-const NodeFacts* heir_of(const Facts& facts) { return Policy(facts).heir(); }
+const NodeFacts* successor_of(const Facts& facts) { return Policy(facts).heir(); }
 
 }  // namespace hamster::cluster

@@ -45,7 +45,7 @@ struct NodeFacts {
     bool is_heard = true;     // the leader has just received a Raft message from it
     std::string refusal{};    // why it takes no new data; empty: it does
     bool is_awaited = false;  // it has not come back since a recovery
-    // It has lost its log and votes, and stays out of Raft until it may rejoin (homecoming.h).
+    // It has lost its log and votes, and stays out of Raft until it may rejoin (rejoin.h).
     bool is_returning = false;
     bool is_degraded = false;  // its disk is dying
     bool has_told = true;      // it has reported its health to this leader
@@ -78,20 +78,20 @@ struct Change {
     std::string why;  // for the log
 };
 // Transfer leadership to the voter `to`, which then evaluates the policy again.
-struct HandOver {
+struct TransferLeadership {
     NodeId to;
     std::string why;
 };
 // The node is out of the Raft configuration, so it may rejoin with an empty log.
-struct LetReturn {
+struct AllowRejoin {
     NodeId node;
 };
-using Step = std::variant<std::monostate, Change, HandOver, LetReturn>;
+using Step = std::variant<std::monostate, Change, TransferLeadership, AllowRejoin>;
 
 // How many of `nodes` members should vote, unless three are safer (spread.h).
 std::size_t voters_wanted(std::size_t nodes);
 Step next_step(const Facts& facts);
 // Returns the voter that is best suited to take over leadership, or null if none can.
-const NodeFacts* heir_of(const Facts& facts);
+const NodeFacts* successor_of(const Facts& facts);
 
 }  // namespace hamster::cluster

@@ -19,7 +19,7 @@ using namespace testing;
 // goes, ">4" the leader hands over to it, "" nothing.
 std::uint64_t number_of(const NodeId& id) { return base::get_be64(id.raw.data() + 8); }
 std::string words(const Facts& facts, const Step& step) {
-    if (const auto* hand_over = std::get_if<HandOver>(&step)) {
+    if (const auto* hand_over = std::get_if<TransferLeadership>(&step)) {
         return ">" + std::to_string(number_of(hand_over->to));
     }
     const auto* change = std::get_if<Change>(&step);
@@ -40,7 +40,8 @@ std::string words(const Facts& facts, const Step& step) {
 
 Facts performed(Facts facts, const Step& step) {
     if (const auto* change = std::get_if<Change>(&step)) facts.members = change->next;
-    if (const auto* hand_over = std::get_if<HandOver>(&step)) facts.leader = hand_over->to;
+    if (const auto* hand_over = std::get_if<TransferLeadership>(&step))
+        facts.leader = hand_over->to;
     return facts;
 }
 
@@ -298,7 +299,7 @@ bool has_quorum(const Facts& facts, const std::set<NodeId>& led) {
 
 // One step is one that the core takes, and that hurts nobody.
 void check_step(const Facts& before, const Step& step) {
-    if (const auto* hand_over = std::get_if<HandOver>(&step)) {
+    if (const auto* hand_over = std::get_if<TransferLeadership>(&step)) {
         const NodeFacts* to = find(before, hand_over->to);
         ASSERT_NE(to, nullptr);
         ASSERT_NE(to->id, before.leader);

@@ -24,7 +24,7 @@ constexpr std::size_t kMostPortDials = 16;  // at once; a port takes only 64 han
 
 void dial_lanes(rpc::Peers* peers, NodeId node) {
     for (const rpc::Lane lane : {rpc::Lane::kControl, rpc::Lane::kBulk}) {
-        if (!peers->is_connected(node, lane)) (void)peers->post(node, lane, kKnock, {});
+        if (!peers->is_connected(node, lane)) (void)peers->post(node, lane, kConnect, {});
     }
 }
 
@@ -99,7 +99,7 @@ void LinkWatch::tick() {
 }
 
 void LinkWatch::begin_if_due(NodeId node) {
-    PortTrial& port = ports_[node];
+    PortProbe& port = ports_[node];
     const runtime::Time now = control_->clock.now();
     const bool is_wanted =
         port.wanted_by > port.answers && now >= port.begun_at + kTryPortAtMostEvery;
@@ -118,7 +118,7 @@ runtime::Task<void> LinkWatch::try_port(NodeId node) {
     const std::uint64_t question = questions_;
     if (!stop_.is_requested()) {
         const Result<void> tried = co_await links_->try_port(node);
-        PortTrial& port = ports_[node];
+        PortProbe& port = ports_[node];
         port.error = tried ? std::string() : tried.error().context;
         port.next_at = control_->clock.now() + (tried ? kTryOpenPortEvery : kTryClosedPortEvery);
         port.answers = question;

@@ -52,7 +52,7 @@ class LinkWatch {
     void forget();
 
   private:
-    struct PortTrial {
+    struct PortProbe {
         std::optional<std::string> error;  // empty: it was open; nullopt: not tried
         runtime::Time next_at{};
         runtime::Time begun_at{};
@@ -70,7 +70,7 @@ class LinkWatch {
     Links* links_;
     const Roster* roster_;
     const NodeId self_;
-    std::map<NodeId, PortTrial> ports_;
+    std::map<NodeId, PortProbe> ports_;
     std::uint64_t questions_ = 0;
     runtime::Semaphore dials_;
     LinkReports heard_;

@@ -30,7 +30,9 @@ constexpr Micros kPullWithin = std::chrono::seconds(60);  // a whole shard
 constexpr std::size_t kMostVouched = 2000;  // certificates; there are at most 1,000 members
 const Error kNotReady{Code::kUnavailable, "this node is starting"};
 
-rpc::Method method_of(meta::Ask what) { return what == meta::Ask::kPropose ? kPropose : kSnapshot; }
+rpc::Method method_of(meta::PeerRequestKind what) {
+    return what == meta::PeerRequestKind::kPropose ? kPropose : kSnapshot;
+}
 
 // The first two were numbered before there were others.
 rpc::Method method_of(objects::RemoteMethod what) {
@@ -50,8 +52,8 @@ std::optional<objects::RemoteMethod> remote_method_of(rpc::Method method) {
     return static_cast<objects::RemoteMethod>(number - kRemoteBase);
 }
 
-Task<Result<base::Parcel>> serve_body(objects::ShardServer* server, NodeId from, rpc::Method method,
-                                      base::Parcel request) {
+Task<Result<base::SplitMessage>> serve_body(objects::ShardServer* server, NodeId from,
+                                            rpc::Method method, base::SplitMessage request) {
     const auto what = remote_method_of(method);
     if (!what) co_return fail(Code::kUnsupported, "this version does not know the request");
     if (server == nullptr) co_return std::unexpected(kNotReady);
@@ -91,26 +93,26 @@ Task<Result<std::string>> naming(const Roster* roster, NodeId to, Task<Result<st
 }  // namespace
 
 Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
-             const Roster* roster, const Homecoming* homecoming)
+             const Roster* roster, const Rejoin* rejoin)
     : control_(control),
       self_(self),
       credentials_(std::move(credentials)),
       tls_(to_tls(credentials_)),
       roster_(roster),
-      homecoming_(homecoming) {
-    rpc::Endpoint endpoint;
+      rejoin_(rejoin) {
+    rpc::LocalEndpoint endpoint;
     endpoint.world = control;
     endpoint.handler = this;
     endpoint.cluster = credentials_.ca.cluster();
     endpoint.node = self;
     endpoint.versions.max = rpc::kBodiesVersion;
     endpoint.verify = [this](runtime::Stream& stream, const rpc::Hello&) { return verify(stream); };
-    endpoint.describe = [this](const NodeId& node) -> std::optional<rpc::Sought> {
+    endpoint.describe = [this](const NodeId& node) -> std::optional<rpc::DialTarget> {
         if (!mark_) return std::nullopt;
-        return rpc::Sought{node, mark_(credentials_.ca.cluster(), node),
-                           roster_->name_of(node).substr(0, rpc::Sought::kMaxName)};
+        return rpc::DialTarget{node, mark_(credentials_.ca.cluster(), node),
+                               roster_->name_of(node).substr(0, rpc::DialTarget::kMaxName)};
     };
-    endpoint.epoch = [this] { return steps_of(homecoming_->epoch()); };
+    endpoint.epoch = [this] { return steps_of(rejoin_->epoch()); };
     endpoint.provenance = [this] {
         return copy_guard_ != nullptr ? copy_guard_->provenance() : rpc::Provenance::kOriginal;
     };
@@ -118,7 +120,7 @@ Links::Links(runtime::World* control, const Loops& loops, NodeId self, Credentia
                                           [this](NodeId to, rpc::Lane) { return dial(to); });
     bodies_ = std::make_unique<rpc::BodyLinks>(
         control, peers_.get(), loops.io, loops.most_links,
-        [this](NodeId from, rpc::Method method, base::Parcel request) {
+        [this](NodeId from, rpc::Method method, base::SplitMessage request) {
             return serve_body(shard_server_, from, method, std::move(request));
         });
     if (loops.metrics == nullptr) return;
@@ -139,7 +141,7 @@ Result<NodeId> Links::verify(const runtime::Stream& stream) {
     auto known = vouched_.find(shown[0]);
     if (known == vouched_.end()) {
         TRY_ASSIGN(const auto certificate, crypto::Certificate::from_der(base::as_bytes(shown[0])));
-        TRY_ASSIGN(const auto vouched, vouched_by(credentials_, certificate));
+        TRY_ASSIGN(const auto vouched, verify_issued_by(credentials_, certificate));
         if (vouched_.size() >= kMostVouched) vouched_.clear();
         known = vouched_.emplace(shown[0], vouched).first;
     }
@@ -170,22 +172,23 @@ void Links::set_mark(WrongCluster::Mark mark) {
     wrong_cluster_.emplace(std::move(mark));
 }
 
-void Links::on_greeting(const rpc::Hello& hello) {
+void Links::on_hello(const rpc::Hello& hello) {
     if (!is_up(hello.node)) base::reached("cluster.down-peer-connects");
     if (copy_guard_ != nullptr) copy_guard_->meet(hello.provenance);
     if (base::planted(base::Bug::kOldEpochAdmitted)) return;
-    if (on_meeting_) on_meeting_(hello.node, hello.epoch);
+    if (on_handshake_) on_handshake_(hello.node, hello.epoch);
 }
 
-void Links::on_stranger(const rpc::Hello& hello) {
+void Links::on_foreign_cluster(const rpc::Hello& hello) {
     if (!wrong_cluster_) return;
-    const bool was_fine = mistaken().empty();
+    const bool was_fine = wrong_cluster_notice().empty();
     wrong_cluster_->hear(hello, control_->clock.now());
-    if (was_fine && !mistaken().empty()) LOG_ERROR("cluster", "{}", mistaken());
+    if (was_fine && !wrong_cluster_notice().empty())
+        LOG_ERROR("cluster", "{}", wrong_cluster_notice());
 }
 
 // Where there are other members, they know this one.
-std::string Links::mistaken() const {
+std::string Links::wrong_cluster_notice() const {
     return wrong_cluster_ && !has_others() ? wrong_cluster_->notice(control_->clock.now())
                                            : std::string();
 }
@@ -214,7 +217,7 @@ std::string Links::other_cluster() const {
 Task<Result<rpc::StreamPtr>> Links::dial(NodeId to) {
     const proto::Node* node = roster_->find(to);
     const std::string address =
-        sightings_.choose(to, node == nullptr ? std::string() : node->address());
+        address_hints_.choose(to, node == nullptr ? std::string() : node->address());
     if (address.empty()) {
         base::reached("cluster.peer-address-unknown");
         co_return fail(Code::kUnavailable, "nobody knows the address of node " + to.hex());
@@ -234,17 +237,18 @@ static_assert(rpc::kMaxPayload > wal::kMaxRecordBytes + (1U << 20U));
 void Links::send(proto::RaftMessage message) {
     const auto to = NodeId::from_bytes(message.to());
     HAMSTER_ASSERT(to.has_value());
-    if (!homecoming_->takes_part()) return;
+    if (!rejoin_->takes_part()) return;
     // Send nothing before the port is open: a node that hears from this one sends it the next body.
     if (!answerers_.contains(kHealth)) return;
-    if (screen_ != nullptr && !screen_->lets_out(*to, &message)) return;
+    if (filter_ != nullptr && !filter_->allows_outgoing(*to, &message)) return;
     // Lost when the peer is out of reach: the core copes.
     (void)peers_->post(*to, rpc::Lane::kControl, kRaft, message.SerializeAsString());
 }
 
-Task<Result<std::string>> Links::ask(NodeId to, meta::Ask what, std::string payload,
+Task<Result<std::string>> Links::ask(NodeId to, meta::PeerRequestKind what, std::string payload,
                                      Time deadline) {
-    const rpc::Lane lane = what == meta::Ask::kSnapshot ? rpc::Lane::kBulk : rpc::Lane::kControl;
+    const rpc::Lane lane =
+        what == meta::PeerRequestKind::kSnapshot ? rpc::Lane::kBulk : rpc::Lane::kControl;
     return peers_->call(to, lane, method_of(what), std::move(payload), deadline);
 }
 
@@ -269,19 +273,20 @@ Task<Result<std::string>> Links::call_objects(NodeId to, rpc::Method method, std
     co_return answer;
 }
 
-std::optional<Task<Result<base::Parcel>>> Links::call_directly(const runtime::Executor& loop,
-                                                               NodeId holder,
-                                                               objects::RemoteMethod what,
-                                                               base::Parcel* request) {
+std::optional<Task<Result<base::SplitMessage>>> Links::call_directly(const runtime::Executor& loop,
+                                                                     NodeId holder,
+                                                                     objects::RemoteMethod what,
+                                                                     base::SplitMessage* request) {
     const std::shared_ptr<rpc::Connection> link = bodies_->find(loop, holder);
     if (link == nullptr) return std::nullopt;
     const Time deadline = control_->clock.now() + kSliceWithin;
     return await_body(link, link->call_with_body(method_of(what), std::move(*request), deadline));
 }
 
-// That one of these connections has ended says little about the node: on_cut() hears of a death.
-Task<Result<base::Parcel>> Links::await_body(std::shared_ptr<rpc::Connection> link,
-                                             Task<Result<base::Parcel>> call) {
+// That one of these connections has ended says little about the node: on_disconnected() hears of a
+// death.
+Task<Result<base::SplitMessage>> Links::await_body(std::shared_ptr<rpc::Connection> link,
+                                                   Task<Result<base::SplitMessage>> call) {
     auto answer = co_await std::move(call);
     const bool is_silent = !answer && answer.error().code == Code::kTimeout;
     if (is_silent) {
@@ -305,7 +310,7 @@ void Links::note_up(NodeId node, bool is_up) {
 
 // A process that dies takes its connections along: bodies need not wait for a request to fail, nor,
 // when it is back, for one that is answered: its connections come first.
-void Links::on_cut(NodeId node) {
+void Links::on_disconnected(NodeId node) {
     const bool is_there = peers_->is_connected(node, rpc::Lane::kControl) ||
                           peers_->is_connected(node, rpc::Lane::kBulk);
     if (!is_there && is_up(node)) base::reached("cluster.peer-down-on-disconnect");
@@ -358,8 +363,8 @@ Task<void> Links::stop() {
 
 Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::string payload) {
     if (method == kPropose || method == kSnapshot) {
-        if (replica_ == nullptr || !homecoming_->takes_part()) co_return std::unexpected(kNotReady);
-        if (screen_ != nullptr && screen_->shuns(from)) {
+        if (replica_ == nullptr || !rejoin_->takes_part()) co_return std::unexpected(kNotReady);
+        if (filter_ != nullptr && filter_->has_diverged(from)) {
             co_return fail(Code::kUnavailable, "the two nodes have committed different changes");
         }
         // A snapshot replaces all local metadata, so accept it only from a verified leader. The
@@ -367,11 +372,12 @@ Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::s
         // behind this node.
         const raft::Core& core = replica_->driver().core();
         const bool is_doubted =
-            core.leader() != from || (screen_ != nullptr && screen_->doubts(from));
+            core.leader() != from || (filter_ != nullptr && filter_->doubts(from));
         if (method == kSnapshot && is_doubted && core.kept().value > 0) {
             co_return fail(Code::kUnavailable, "this node does not follow the sender yet");
         }
-        const auto what = method == kPropose ? meta::Ask::kPropose : meta::Ask::kSnapshot;
+        const auto what =
+            method == kPropose ? meta::PeerRequestKind::kPropose : meta::PeerRequestKind::kSnapshot;
         co_return co_await replica_->serve(from, what, std::move(payload));
     }
     if (const auto what = remote_method_of(method)) {
@@ -387,14 +393,14 @@ Task<Result<std::string>> Links::on_call(NodeId from, rpc::Method method, std::s
 }
 
 void Links::on_post(NodeId from, rpc::Method method, std::string payload) {
-    if (method != kRaft || replica_ == nullptr || !homecoming_->takes_part()) return;
+    if (method != kRaft || replica_ == nullptr || !rejoin_->takes_part()) return;
     proto::RaftMessage message;
     if (!message.ParseFromString(payload) || message.from() != from.view()) {
         LOG_WARN("cluster", "node {} sent a raft message that is not its own", from.hex());
         return;
     }
-    if (screen_ != nullptr && !screen_->lets_in(from, message)) return;
-    if (message.term() >= homecoming_->epoch().floor_term()) replica_->receive(message);
+    if (filter_ != nullptr && !filter_->allows_incoming(from, message)) return;
+    if (message.term() >= rejoin_->epoch().floor_term()) replica_->receive(message);
 }
 
 }  // namespace hamster::cluster

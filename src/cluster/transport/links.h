@@ -17,10 +17,10 @@
 
 #include "base/ids.h"
 #include "base/metrics.h"
-#include "cluster/membership/homecoming.h"
+#include "cluster/membership/rejoin.h"
 #include "cluster/membership/wrong_cluster.h"
+#include "cluster/transport/address_hints.h"
 #include "cluster/transport/roster.h"
-#include "cluster/transport/sightings.h"
 #include "cluster/trust/trust.h"
 #include "meta/replica/replica.h"
 #include "objects/peers/remote.h"
@@ -53,7 +53,7 @@ inline constexpr rpc::Method kHistory{16};    // HistoryRequest -> HistoryReply
 // Like kCompare, but the sender was not rolled back, and the receiver records nothing.
 inline constexpr rpc::Method kCheckHistory{17};
 inline constexpr rpc::Method kCompare{18};  // CompareRequest -> CompareReply
-inline constexpr rpc::Method kKnock{19};    // post: nothing; it only makes a connection
+inline constexpr rpc::Method kConnect{19};  // post: nothing; it only makes a connection
 // The objects::RemoteMethod values after kKeep are sent as this plus their own number, up to 39.
 inline constexpr std::uint16_t kRemoteBase = 20;
 inline constexpr rpc::Method kJobs{40};         // the jobs of the node
@@ -66,18 +66,18 @@ inline constexpr rpc::Method kDisks{45};  // admin/ops/disks/own_disks.h
 class CopyGuard;
 
 // Filters Raft messages before they are sent or delivered. Returning false drops the message.
-class RaftScreen {
+class RaftFilter {
   public:
-    virtual ~RaftScreen() = default;
-    virtual bool lets_out(const NodeId& to, proto::RaftMessage* message) = 0;
-    virtual bool lets_in(const NodeId& from, const proto::RaftMessage& message) = 0;
+    virtual ~RaftFilter() = default;
+    virtual bool allows_outgoing(const NodeId& to, proto::RaftMessage* message) = 0;
+    virtual bool allows_incoming(const NodeId& from, const proto::RaftMessage& message) = 0;
     // Whether the node's history has diverged. Its proposals and snapshots are then refused.
-    [[nodiscard]] virtual bool shuns(const NodeId& node) const = 0;
+    [[nodiscard]] virtual bool has_diverged(const NodeId& node) const = 0;
     // Whether it is still unverified that the node has all that this one has committed.
     [[nodiscard]] virtual bool doubts(const NodeId& node) const = 0;
 };
 
-class Links final : public meta::Wire, public objects::Remote, public rpc::Handler {
+class Links final : public meta::PeerTransport, public objects::Remote, public rpc::Handler {
   public:
     using Answerer = std::function<runtime::Task<Result<std::string>>(NodeId, std::string)>;
 
@@ -88,21 +88,21 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
         base::Metrics* metrics = nullptr;  // null: the connections are not shown
     };
 
-    // `roster` and `homecoming` outlive this.
+    // `roster` and `rejoin` outlive this.
     Links(runtime::World* control, const Loops& loops, NodeId self, Credentials credentials,
-          const Roster* roster, const Homecoming* homecoming);
+          const Roster* roster, const Rejoin* rejoin);
 
     // Set the handlers; until then requests are refused. They must live until stop() has returned.
     void attach(meta::Replica* replica) { replica_ = replica; }
     void attach(objects::ShardServer* server) { shard_server_ = server; }
-    void attach(RaftScreen* screen) { screen_ = screen; }
+    void attach(RaftFilter* screen) { filter_ = screen; }
     void attach(CopyGuard* guard) { copy_guard_ = guard; }  // before the first connection
     void answer(rpc::Method method, Answerer answerer);
 
-    // meta::Wire
+    // meta::PeerTransport
     void send(proto::RaftMessage message) override;
-    runtime::Task<Result<std::string>> ask(NodeId to, meta::Ask what, std::string payload,
-                                           runtime::Time deadline) override;
+    runtime::Task<Result<std::string>> ask(NodeId to, meta::PeerRequestKind what,
+                                           std::string payload, runtime::Time deadline) override;
     // objects::Remote: any loop.
     [[nodiscard]] bool has_others() const override { return has_others_.load(); }
     void set_has_others(bool has_others) { has_others_ = has_others; }
@@ -112,9 +112,9 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     [[nodiscard]] bool is_up(NodeId node) const override;
     runtime::Task<Result<std::string>> call(NodeId holder, objects::RemoteMethod what,
                                             std::string payload) override;
-    std::optional<runtime::Task<Result<base::Parcel>>> call_directly(
+    std::optional<runtime::Task<Result<base::SplitMessage>>> call_directly(
         const runtime::Executor& loop, NodeId holder, objects::RemoteMethod what,
-        base::Parcel* request) override;
+        base::SplitMessage* request) override;
     [[nodiscard]] const runtime::Executor* carrier(const runtime::Executor& loop,
                                                    NodeId holder) const override {
         return bodies_->carrier(loop, holder);
@@ -137,10 +137,10 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     // Called after renew().
     void on_renewed(std::function<void()> call) { on_renewed_ = std::move(call); }
     // Called with the recovery epoch from each member's handshake.
-    using Meeting = std::function<void(NodeId, const rpc::Epoch&)>;
-    void on_meeting(Meeting call) { on_meeting_ = std::move(call); }
+    using HandshakeCallback = std::function<void(NodeId, const rpc::Epoch&)>;
+    void on_handshake(HandshakeCallback call) { on_handshake_ = std::move(call); }
     // Addresses of nodes that differ from those in the metadata. Dialing tries them too.
-    [[nodiscard]] Sightings& sightings() { return sightings_; }
+    [[nodiscard]] AddressHints& address_hints() { return address_hints_; }
     // Why a node cannot be reached, for messages; empty when it can.
     [[nodiscard]] std::string trouble_with(NodeId node) const;
     // Opens a new connection to the node's address, and checks that this node responds there.
@@ -149,7 +149,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     // (root_keys.h).
     void set_mark(WrongCluster::Mark mark);
     // Why this node must not serve clients (see wrong_cluster.h); empty if it may.
-    [[nodiscard]] std::string mistaken() const;
+    [[nodiscard]] std::string wrong_cluster_notice() const;
     // Tells the operator where another cluster uses the addresses of this one; empty if nowhere.
     [[nodiscard]] std::string other_cluster() const;
     // Sets the source of cluster time, against which certificates are validated.
@@ -160,30 +160,30 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
                                                std::string payload) override;
     void on_post(NodeId from, rpc::Method method, std::string payload) override;
     bool admits(NodeId node) override { return !roster_->is_removed(node); }
-    void on_met(NodeId node) override { note_up(node, true); }
-    void on_cut(NodeId node) override;
-    void on_greeting(const rpc::Hello& hello) override;
-    void on_stranger(const rpc::Hello& hello) override;
+    void on_connected(NodeId node) override { note_up(node, true); }
+    void on_disconnected(NodeId node) override;
+    void on_hello(const rpc::Hello& hello) override;
+    void on_foreign_cluster(const rpc::Hello& hello) override;
 
   private:
     Result<NodeId> verify(const runtime::Stream& stream);
     runtime::Task<Result<rpc::StreamPtr>> dial(NodeId to);
     runtime::Task<Result<std::string>> call_objects(NodeId to, rpc::Method method,
                                                     std::string payload, runtime::Time deadline);
-    runtime::Task<Result<base::Parcel>> await_body(std::shared_ptr<rpc::Connection> link,
-                                                   runtime::Task<Result<base::Parcel>> call);
+    runtime::Task<Result<base::SplitMessage>> await_body(
+        std::shared_ptr<rpc::Connection> link, runtime::Task<Result<base::SplitMessage>> call);
     void note_up(NodeId node, bool is_up);
 
     runtime::World* control_;
     const NodeId self_;
     Credentials credentials_;
-    std::map<std::string, crypto::Vouched> vouched_;  // by the certificate's DER
+    std::map<std::string, crypto::VerifiedCertificate> vouched_;  // by the certificate's DER
     std::shared_ptr<const runtime::NodeTls> tls_;
     std::function<void()> on_renewed_;
-    Meeting on_meeting_;
+    HandshakeCallback on_handshake_;
     const Roster* roster_;
-    const Homecoming* homecoming_;
-    Sightings sightings_;
+    const Rejoin* rejoin_;
+    AddressHints address_hints_;
     std::function<std::uint64_t()> now_ms_;
     WrongCluster::Mark mark_;
     std::optional<WrongCluster> wrong_cluster_;
@@ -191,7 +191,7 @@ class Links final : public meta::Wire, public objects::Remote, public rpc::Handl
     mutable std::mutex down_mutex_;  // any loop asks; held for a moment
     std::set<NodeId> down_;
     meta::Replica* replica_ = nullptr;
-    RaftScreen* screen_ = nullptr;
+    RaftFilter* filter_ = nullptr;
     CopyGuard* copy_guard_ = nullptr;
     objects::ShardServer* shard_server_ = nullptr;  // set before there is any connection
     std::map<rpc::Method, Answerer> answerers_;

@@ -55,12 +55,12 @@ Task<void> Port::greet(rpc::StreamPtr stream) {
     if (!shaken || stopping_) co_return;
     if (!stream->peer_certificates().empty()) {
         stream->set_deadline(runtime::Time::never());
-        takers_.member(std::move(stream));
+        handlers_.member(std::move(stream));
         co_return;
     }
     if (joining_ >= kMaxJoining) co_return;
     ++joining_;
-    co_await takers_.stranger(std::move(stream));
+    co_await handlers_.stranger(std::move(stream));
     --joining_;
 }
 

@@ -20,12 +20,13 @@ namespace hamster::cluster {
 class Port {
   public:
     // The handlers for a connection after its handshake: with a client certificate, and without.
-    struct Takers {
+    struct Handlers {
         std::function<void(rpc::StreamPtr)> member;
         std::function<runtime::Task<void>(rpc::StreamPtr)> stranger;
     };
 
-    Port(runtime::World* control, Takers takers) : control_(control), takers_(std::move(takers)) {}
+    Port(runtime::World* control, Handlers handlers)
+        : control_(control), handlers_(std::move(handlers)) {}
 
     Result<void> open(const std::string& address, std::shared_ptr<const runtime::NodeTls> tls);
     // Presents this certificate on all later connections. Call it after open().
@@ -37,7 +38,7 @@ class Port {
     runtime::Task<void> greet(rpc::StreamPtr stream);
 
     runtime::World* control_;
-    Takers takers_;
+    Handlers handlers_;
     std::unique_ptr<runtime::Listener> listener_;
     std::deque<runtime::Stream*> greeting_;  // connections in their handshake, oldest first
     std::size_t joining_ = 0;

@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 #include "crypto/digest.h"
-#include "crypto/stretch.h"
+#include "crypto/pbkdf2.h"
 #include "rpc/hello.h"
 
 namespace hamster::cluster {
@@ -32,20 +32,20 @@ std::string seeker_mark(const crypto::Key256& seeker_key, const base::ClusterId&
                         const base::NodeId& sought) {
     const std::string text = std::string(cluster.view()).append(sought.view());
     return crypto::hmac_sha256(seeker_key.bytes(), base::as_bytes(text))
-        .substr(0, rpc::Sought::kMarkBytes);
+        .substr(0, rpc::DialTarget::kMarkBytes);
 }
 
 crypto::Key256 seeker_key(std::string_view access_key_id, std::string_view secret_access_key,
                           std::uint32_t rounds) {
     const std::string salt = std::string(kSeekerContext).append(access_key_id);
-    return crypto::stretch(base::as_bytes(secret_access_key), base::as_bytes(salt), rounds);
+    return crypto::pbkdf2_sha256(base::as_bytes(secret_access_key), base::as_bytes(salt), rounds);
 }
 
 bool is_same_mark(const std::string& a, const std::string& b) {
     return crypto::equal_constant_time(base::as_bytes(a), base::as_bytes(b));
 }
 
-std::vector<std::string> odd_ones(const std::vector<RootMark>& marks) {
+std::vector<std::string> nodes_with_other_root(const std::vector<RootMark>& marks) {
     const RootMark* common = nullptr;
     std::ptrdiff_t most = 0;
     const auto has_same = [](const RootMark& one) {

@@ -21,10 +21,10 @@ struct RootPair {
 // Returns a 16-bit HMAC of the pairs, regardless of their order. It is keyed with the cluster
 // secret, and so short that it does not help to guess root's secret: too many candidates match.
 std::string root_mark(const crypto::Key256& cluster_secret, std::vector<RootPair> pairs);
-// Returns the proof (rpc::Sought::kMarkBytes) that a node sends when it dials the member `sought`
-// of `cluster`. It shows a node of another cluster at that address that both have the same root key
-// pair (wrong_cluster.h). Anybody at the address gets it, so the key is slow to derive, and to
-// guess.
+// Returns the proof (rpc::DialTarget::kMarkBytes) that a node sends when it dials the member
+// `sought` of `cluster`. It shows a node of another cluster at that address that both have the same
+// root key pair (wrong_cluster.h). Anybody at the address gets it, so the key is slow to derive,
+// and to guess.
 std::string seeker_mark(const crypto::Key256& seeker_key, const base::ClusterId& cluster,
                         const base::NodeId& sought);
 // Takes `rounds` rounds of PBKDF2.
@@ -40,6 +40,6 @@ struct RootMark {
 };
 // Returns the nodes whose fingerprint differs from the most common one; in a tie the first wins. A
 // node without a fingerprint runs an older release, and is left out.
-std::vector<std::string> odd_ones(const std::vector<RootMark>& marks);
+std::vector<std::string> nodes_with_other_root(const std::vector<RootMark>& marks);
 
 }  // namespace hamster::cluster

@@ -1,6 +1,6 @@
 // Computes which members a rotation of the cluster secret or the CA still waits for
-// (docs/adr/0026). The leader (`RotationKeeper`) begins the next step only when there are none, and
-// `hamster status` shows them. The functions are pure and use the members' health reports.
+// (docs/adr/0026). The leader (`RotationController`) begins the next step only when there are none,
+// and `hamster status` shows them. The functions are pure and use the members' health reports.
 #pragma once
 
 #include <string>

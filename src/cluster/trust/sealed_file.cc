@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "base/summed.h"
+#include "base/file_checksum.h"
 #include "crypto/certificate_pem.h"
 #include "crypto/digest.h"
+#include "crypto/pbkdf2.h"
 #include "crypto/seal.h"
-#include "crypto/stretch.h"
 
 namespace hamster::cluster {
 
@@ -35,7 +35,7 @@ Task<Key256> key_of_root(runtime::World* control, RootPair root, std::string sal
                          std::uint32_t rounds) {
     auto work = [secret = std::move(root.secret_access_key), salt = salt + root.access_key_id,
                  rounds] {
-        return crypto::stretch(base::as_bytes(secret), base::as_bytes(salt), rounds);
+        return crypto::pbkdf2_sha256(base::as_bytes(secret), base::as_bytes(salt), rounds);
     };
     return runtime::run_blocking(&control->pool, std::move(work), runtime::WorkKind::kComputes);
 }
@@ -105,7 +105,7 @@ Task<Result<std::string>> open_for_root(runtime::World* control, RootPair root,
 }
 
 std::string encode_sealed_file(const proto::SealedFile& file) {
-    const std::string summed = base::with_sum(file.SerializeAsString());
+    const std::string summed = base::with_checksum(file.SerializeAsString());
     return crypto::pem_encode(kSealedLabel, base::as_bytes(summed));
 }
 
@@ -114,7 +114,7 @@ bool is_sealed_file(std::string_view text) { return text.contains(kSealedLabel);
 Result<proto::SealedFile> decode_sealed_file(std::string_view text) {
     const auto summed = crypto::pem_decode(kSealedLabel, text);
     if (!summed) return fail(Code::kCorrupt, summed.error().context);
-    const auto content = base::without_sum(*summed);
+    const auto content = base::verify_and_strip_checksum(*summed);
     proto::SealedFile file;
     if (!content || !file.ParseFromString(*content)) return fail(Code::kCorrupt, "it is damaged");
     return file;

@@ -23,7 +23,7 @@ Result<void> SecretFile::open(const FileKey& key) {
     TRY_ASSIGN(std::string bytes, open_file(key, *sealed, kSecretFileContext));
     const auto opened = Key256::from_bytes(base::as_bytes(bytes));
     crypto::wipe(bytes);
-    if (!opened || crypto::mark_of(*opened) != mark)
+    if (!opened || crypto::secret_fingerprint(*opened) != mark)
         return fail(Code::kCorrupt, "it holds another secret than it names");
     secret = opened;
     return {};
@@ -32,7 +32,7 @@ Result<void> SecretFile::open(const FileKey& key) {
 SecretFile make_secret_file(crypto::KeySource* keys, const std::optional<FileKey>& key,
                             const Key256& secret) {
     const std::string_view bytes = base::as_text(secret.bytes());
-    const std::string mark = crypto::mark_of(secret);
+    const std::string mark = crypto::secret_fingerprint(secret);
     if (!key) return {std::string(bytes), mark, secret};
     proto::SealedFile sealed = seal_file(keys, *key, bytes, kSecretFileContext);
     sealed.set_mark(mark);
@@ -41,13 +41,13 @@ SecretFile make_secret_file(crypto::KeySource* keys, const std::optional<FileKey
 
 Result<SecretFile> parse_secret_file(const std::string& name, std::string content) {
     if (const auto secret = Key256::from_bytes(base::as_bytes(content)))
-        return SecretFile{std::move(content), crypto::mark_of(*secret), secret};
+        return SecretFile{std::move(content), crypto::secret_fingerprint(*secret), secret};
     if (!is_sealed_file(content)) {
         return fail(Code::kCorrupt, fmt::format("{} has {} bytes, but a cluster secret has 32; {}",
                                                 name, content.size(), kRestoreSecretFile));
     }
     const auto sealed = decode_sealed_file(content);
-    if (!sealed || sealed->mark().size() != crypto::kSecretMarkBytes)
+    if (!sealed || sealed->mark().size() != crypto::kSecretFingerprintBytes)
         return fail(Code::kCorrupt, fmt::format("{} is damaged; {}", name, kRestoreSecretFile));
     return SecretFile{std::move(content), sealed->mark(), std::nullopt, *sealed};
 }

@@ -22,7 +22,9 @@ using runtime::sim::Simulator;
 Key256 secret(char letter) {
     return *Key256::from_bytes(base::as_bytes(std::string(Key256::kSize, letter)));
 }
-std::string mark(char letter) { return letter == 0 ? "" : crypto::mark_of(secret(letter)); }
+std::string mark(char letter) {
+    return letter == 0 ? "" : crypto::secret_fingerprint(secret(letter));
+}
 
 // Which secrets the metadata wants, one after the other: two replacements, then metadata of an
 // earlier time, and another replacement from there.
@@ -256,7 +258,7 @@ Task<void> check_stored(runtime::World* world, const Renewal* renewal, std::uint
                   loaded->ca.certificate() == set.ca.certificate();
     }
     EXPECT_TRUE(is_one) << boundary;
-    EXPECT_TRUE(vouched_by(*loaded, loaded->certificate));
+    EXPECT_TRUE(verify_issued_by(*loaded, loaded->certificate));
 }
 
 TEST(Credentials, AreReplacedAsAWholeWhereverPowerFails) {
@@ -287,9 +289,9 @@ TEST(Credentials, VouchForWhoeverOneOfBothCasKnows) {
     crypto::OsKeySource keys;
     const Credentials old = make_credentials(&keys, std::nullopt);
     const Credentials next = make_credentials(&keys, old.ca);
-    EXPECT_TRUE(vouched_by(next, old.certificate));
-    EXPECT_TRUE(vouched_by(next, next.certificate));
-    const auto refused = vouched_by(old, next.certificate);
+    EXPECT_TRUE(verify_issued_by(next, old.certificate));
+    EXPECT_TRUE(verify_issued_by(next, next.certificate));
+    const auto refused = verify_issued_by(old, next.certificate);
     ASSERT_FALSE(refused);
     EXPECT_NE(refused.error().context.find("another CA"), std::string::npos);
 }

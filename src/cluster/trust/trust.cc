@@ -10,12 +10,12 @@
 #include "base/advice.h"
 #include "base/assert.h"
 #include "base/encoding.h"
+#include "base/file_checksum.h"
 #include "base/log.h"
-#include "base/summed.h"
 #include "cluster/trust/secret_spare.h"
 #include "crypto/digest.h"
 #include "crypto/seal.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 
 namespace hamster::cluster {
 
@@ -157,11 +157,11 @@ Task<Result<void>> end_renewal(runtime::Disk* disk) {
 
 }  // namespace
 
-Result<crypto::Vouched> vouched_by(const Credentials& credentials,
-                                   const crypto::Certificate& certificate) {
-    auto vouched = crypto::vouched_by(credentials.ca, certificate);
+Result<crypto::VerifiedCertificate> verify_issued_by(const Credentials& credentials,
+                                                     const crypto::Certificate& certificate) {
+    auto vouched = crypto::verify_issued_by(credentials.ca, certificate);
     if (vouched || !credentials.other_ca) return vouched;
-    auto other = crypto::vouched_by(*credentials.other_ca, certificate);
+    auto other = crypto::verify_issued_by(*credentials.other_ca, certificate);
     return other ? std::move(other) : std::move(vouched);
 }
 
@@ -242,22 +242,22 @@ std::shared_ptr<const runtime::NodeTls> to_tls(const Credentials& credentials) {
 }
 
 // The file: XXH3-64 (le64) over what follows, the message.
-Task<Result<proto::Acquaintances>> load_acquaintances(runtime::Disk* disk) {
-    const std::string file(kAcquaintancesFile);
+Task<Result<proto::Acquaintances>> load_known_members(runtime::Disk* disk) {
+    const std::string file(kKnownMembersFile);
     auto text = co_await runtime::read_file(disk, file, kMaxAcquaintances);
     if (!text && text.error().code == Code::kNotFound) co_return proto::Acquaintances{};
     CO_TRY(text);
     proto::Acquaintances known;
-    const auto content = base::without_sum(*text);
+    const auto content = base::verify_and_strip_checksum(*text);
     if (!content || !known.ParseFromString(*content)) {
         co_return std::unexpected(with_advice({Code::kCorrupt, "it is damaged"}, file));
     }
     co_return known;
 }
 
-Task<Result<void>> store_acquaintances(runtime::Disk* disk, proto::Acquaintances known) {
-    auto written = co_await runtime::write_file(disk, std::string(kAcquaintancesFile),
-                                                base::with_sum(known.SerializeAsString()));
+Task<Result<void>> store_known_members(runtime::Disk* disk, proto::Acquaintances known) {
+    auto written = co_await runtime::write_file(disk, std::string(kKnownMembersFile),
+                                                base::with_checksum(known.SerializeAsString()));
     co_return written;
 }
 
@@ -284,13 +284,14 @@ Result<std::string> mark_in_use(const meta::View& view, const crypto::SecretRing
     TRY_ASSIGN(const proto::ClusterSecret noted, view.cluster_secret());
     if (!noted.mark().empty()) return noted.mark();
     TRY_ASSIGN(const std::optional<proto::Trust> trust, view.trust());
-    if (!trust) return secrets.why_locked().empty() ? crypto::mark_of(secrets.present()) : "";
+    if (!trust)
+        return secrets.why_locked().empty() ? crypto::secret_fingerprint(secrets.present()) : "";
     TRY_ASSIGN(const proto::ClusterInfo info, view.cluster());
     const std::string context = crypto::for_ca_key(info.cluster_id());
     for (const crypto::Key256& secret : secrets.all()) {
         const auto opened =
             crypto::open(secret, base::as_bytes(trust->sealed_ca_key()), base::as_bytes(context));
-        if (opened) return crypto::mark_of(secret);
+        if (opened) return crypto::secret_fingerprint(secret);
     }
     return std::string();
 }

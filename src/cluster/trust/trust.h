@@ -30,7 +30,7 @@ inline constexpr std::string_view kCaFile = "ca.crt";
 inline constexpr std::string_view kOtherCaFile = "ca.other.crt";
 // A journal that holds the new content of all the files above until each has been replaced.
 inline constexpr std::string_view kRenewalFile = "node.renewal";
-inline constexpr std::string_view kAcquaintancesFile = "cluster.acquaintances";
+inline constexpr std::string_view kKnownMembersFile = "cluster.acquaintances";
 
 struct Credentials {
     crypto::ClusterCa ca;  // that issued the certificate
@@ -52,9 +52,9 @@ struct KeySealing {
     [[nodiscard]] std::string print() const;
 };
 
-// As crypto::vouched_by(), by any CA that is trusted.
-Result<crypto::Vouched> vouched_by(const Credentials& credentials,
-                                   const crypto::Certificate& certificate);
+// As crypto::verify_issued_by(), by any CA that is trusted.
+Result<crypto::VerifiedCertificate> verify_issued_by(const Credentials& credentials,
+                                                     const crypto::Certificate& certificate);
 
 // kNotFound when the node has no certificate; kCorrupt or kInvalid when the files are damaged or do
 // not belong together; kUnavailable when nothing opens the key. Each says what to do.
@@ -74,8 +74,8 @@ runtime::Task<Result<crypto::SigningKey>> load_or_create_key(runtime::World* con
 std::shared_ptr<const runtime::NodeTls> to_tls(const Credentials& credentials);
 
 // Loads the members that the node can contact without its metadata. Empty if there is no file.
-runtime::Task<Result<proto::Acquaintances>> load_acquaintances(runtime::Disk* disk);
-runtime::Task<Result<void>> store_acquaintances(runtime::Disk* disk, proto::Acquaintances known);
+runtime::Task<Result<proto::Acquaintances>> load_known_members(runtime::Disk* disk);
+runtime::Task<Result<void>> store_known_members(runtime::Disk* disk, proto::Acquaintances known);
 
 // The CA as the metadata has it. kNotFound before it was founded; kCorrupt when the cluster secret
 // does not open its key.

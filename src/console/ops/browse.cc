@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "console/ops/deputy.h"
 #include "console/ops/folder_scan.h"
+#include "console/ops/session_client.h"
 #include "meta/schema/limits.h"
 
 namespace hamster::console {
@@ -32,19 +32,19 @@ Outcome<> check_browse(const BrowseRequest& request) {
 
 }  // namespace
 
-Task<Outcome<FolderPage>> read_folder(Deputy* deputy, BrowseRequest request) {
+Task<Outcome<FolderPage>> read_folder(SessionClient* session_client, BrowseRequest request) {
     CO_TRY(check_browse(request));
-    CO_TRY_ASSIGN(const meta::View view, co_await deputy->context()->metadata->view());
+    CO_TRY_ASSIGN(const meta::View view, co_await session_client->context()->metadata->view());
     const Listing listing{.bucket = request.bucket,
                           .prefix = request.prefix,
                           .is_recursive = request.recursive,
                           .of_versions = request.deleted || request.at_ms,
                           .max_keys = request.limit};
-    CO_TRY_ASSIGN(const proto::Bucket bucket, deputy->authorize(view, listing.request()));
+    CO_TRY_ASSIGN(const proto::Bucket bucket, session_client->authorize(view, listing.request()));
 
     const auto may_list_versions = [&](const std::string& prefix, bool is_recursive) {
         const Listing versions{listing.bucket, prefix, is_recursive, true, listing.max_keys};
-        return deputy->may(view, versions.request());
+        return session_client->may(view, versions.request());
     };
     const bool may_enter_all = listing.of_versions && may_list_versions(listing.prefix, true);
     FolderScan scan(&view, id_of(bucket), std::move(request), [&](const std::string& folder) {
@@ -64,13 +64,13 @@ Task<Outcome<FolderPage>> read_folder(Deputy* deputy, BrowseRequest request) {
     if (!shows_versions) {
         for (FileEntry& file : page.files) file.version.reset();
     }
-    CO_TRY(deputy->status());
+    CO_TRY(session_client->status());
     co_return page;
 }
 
 Task<Outcome<FolderPage>> browse(Call* call, BrowseRequest request) {
-    Deputy deputy(*call);
-    auto page = co_await read_folder(&deputy, std::move(request));
+    SessionClient session_client(*call);
+    auto page = co_await read_folder(&session_client, std::move(request));
     co_return page;
 }
 

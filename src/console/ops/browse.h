@@ -16,7 +16,7 @@
 namespace hamster::console {
 
 struct Call;
-class Deputy;
+class SessionClient;
 
 inline constexpr std::uint32_t kMostEntriesOfPage = 1000;
 
@@ -75,7 +75,8 @@ struct FolderPage {
     }
 };
 runtime::Task<iam::Outcome<FolderPage>> browse(Call* call, BrowseRequest request);
-// The same for other operations. `deputy` outlives the task.
-runtime::Task<iam::Outcome<FolderPage>> read_folder(Deputy* deputy, BrowseRequest request);
+// The same for other operations. `session_client` outlives the task.
+runtime::Task<iam::Outcome<FolderPage>> read_folder(SessionClient* session_client,
+                                                    BrowseRequest request);
 
 }  // namespace hamster::console

@@ -21,11 +21,11 @@ constexpr std::string_view kAnyFile = "a";
 constexpr std::string_view kAnyBucket = "any-name";
 constexpr std::string_view kAnyVersion = "00000000000000000000000000000001";
 
-std::vector<NamedPlace> places_of_all(const s3::PolicyList& policies, const s3::Rights& who,
-                                      std::span<const std::string_view> actions) {
-    std::vector<NamedPlace> places;
-    for (const access::Attached& one : policies.all())
-        std::ranges::move(places_in(*one.policy, who, actions), std::back_inserter(places));
+std::vector<PolicyResource> places_of_all(const s3::PolicyList& policies, const s3::Rights& who,
+                                          std::span<const std::string_view> actions) {
+    std::vector<PolicyResource> places;
+    for (const access::AttachedPolicy& one : policies.all())
+        std::ranges::move(resources_in(*one.policy, who, actions), std::back_inserter(places));
     return places;
 }
 
@@ -51,15 +51,15 @@ std::optional<DefaultRetention> retention_of(const proto::ObjectLock& lock) {
 
 }  // namespace
 
-BucketCards::BucketCards(Deputy* deputy, const meta::View* view)
-    : deputy_(deputy),
+BucketCards::BucketCards(SessionClient* session_client, const meta::View* view)
+    : session_client_(session_client),
       view_(view),
-      rights_(&s3::rights_of(deputy->who())),
-      lists_buckets_(deputy->may_of_service(*view, {})),
+      rights_(&s3::rights_of(session_client->who())),
+      lists_buckets_(session_client->may_of_service(*view, {})),
       places_(places_of_all(rights_->of_identity, *rights_, kFileActions)),
       leads_(places_) {
     for (const s3::PolicyList* narrower : {&rights_->of_session, &rights_->of_key}) {
-        for (NamedPlace& place : places_of_all(*narrower, *rights_, kFileActions)) {
+        for (PolicyResource& place : places_of_all(*narrower, *rights_, kFileActions)) {
             if (place.is_one_bucket() || rights_->has_all) leads_.push_back(place);
             places_.push_back(std::move(place));
         }
@@ -68,7 +68,7 @@ BucketCards::BucketCards(Deputy* deputy, const meta::View* view)
 
 bool BucketCards::may(const S3Request& request) {
     ++questions_;
-    return deputy_->may(*view_, request);
+    return session_client_->may(*view_, request);
 }
 
 bool BucketCards::may_read(const proto::Bucket& bucket, std::string_view setting) {
@@ -76,14 +76,14 @@ bool BucketCards::may_read(const proto::Bucket& bucket, std::string_view setting
 }
 
 bool BucketCards::is_listed(const proto::Bucket& bucket) const {
-    return sees_all() || (lists_buckets_ && bucket.owner() == deputy_->who().user.view());
+    return sees_all() || (lists_buckets_ && bucket.owner() == session_client_->who().user.view());
 }
 
 bool BucketCards::may_create() {
     constexpr std::array<std::string_view, 1> kCreate{"s3:CreateBucket"};
     std::set<std::string> names{std::string(kAnyBucket)};
     for (const auto* policies : {&rights_->of_identity, &rights_->of_session, &rights_->of_key}) {
-        for (const NamedPlace& place : places_of_all(*policies, *rights_, kCreate)) {
+        for (const PolicyResource& place : places_of_all(*policies, *rights_, kCreate)) {
             std::string name;
             for (const char c : place.bucket)
                 name += c == '*' ? "aaa" : std::string(1, c == '?' ? 'a' : c);
@@ -91,34 +91,36 @@ bool BucketCards::may_create() {
         }
     }
     return std::ranges::any_of(names, [this](const std::string& name) {
-        return deputy_->may_of_service(*view_, {.method = "PUT", .bucket = name}).has_value();
+        return session_client_->may_of_service(*view_, {.method = "PUT", .bucket = name})
+            .has_value();
     });
 }
 
-Result<std::vector<NamedPlace>> BucketCards::granted_in(const proto::Bucket& bucket) const {
-    std::vector<NamedPlace> none;
+Result<std::vector<PolicyResource>> BucketCards::granted_in(const proto::Bucket& bucket) const {
+    std::vector<PolicyResource> none;
     if (!bucket.has_policy()) return none;
     TRY_ASSIGN(const auto setting, view_->setting(id_of(bucket), proto::BucketSetting::kPolicy));
     if (!setting || !may_name(setting->policy().document(), *rights_)) return none;
-    const auto parsed = deputy_->context()->policies.find(setting->policy().document(),
-                                                          access::PolicyKind::kBucket);
-    return parsed ? places_in(parsed->policy, *rights_, kFileActions) : none;
+    const auto parsed = session_client_->context()->policies.find(setting->policy().document(),
+                                                                  access::PolicyKind::kBucket);
+    return parsed ? resources_in(parsed->policy, *rights_, kFileActions) : none;
 }
 
 Result<bool> BucketCards::names_caller(const proto::Bucket& bucket) const {
-    TRY_ASSIGN(const std::vector<NamedPlace> granted, granted_in(bucket));
+    TRY_ASSIGN(const std::vector<PolicyResource> granted, granted_in(bucket));
     if (!granted.empty() || !bucket.has_acls()) return !granted.empty();
     TRY_ASSIGN(const auto setting, view_->setting(id_of(bucket), proto::BucketSetting::kAcl));
     const auto is_callers = [this](const proto::Acl::Grant& grant) {
-        return grant.grantee() == proto::Acl::USER && grant.user() == deputy_->who().user.view();
+        return grant.grantee() == proto::Acl::USER &&
+               grant.user() == session_client_->who().user.view();
     };
     return setting && std::ranges::any_of(setting->acl().grants(), is_callers);
 }
 
 std::vector<std::string> BucketCards::listable(const std::string& bucket, const std::string& prefix,
-                                               const std::vector<NamedPlace>& places) {
+                                               const std::vector<PolicyResource>& places) {
     std::set<std::string> named;
-    for (const NamedPlace& place : places) {
+    for (const PolicyResource& place : places) {
         named.insert(place.lists.begin(), place.lists.end());
         named.insert(place.key_start);
     }
@@ -139,13 +141,13 @@ Result<BucketCard> BucketCards::places_of(const proto::Bucket& bucket, const std
     card.name = bucket.name();
     card.may_list = may(Listing{card.name, prefix}.request());
     if (card.may_list) return card;
-    TRY_ASSIGN(std::vector<NamedPlace> places, granted_in(bucket));
+    TRY_ASSIGN(std::vector<PolicyResource> places, granted_in(bucket));
     std::ranges::copy_if(places_, std::back_inserter(places),
-                         [&card](const NamedPlace& place) { return place.is_in(card.name); });
+                         [&card](const PolicyResource& place) { return place.is_in(card.name); });
     card.prefixes = listable(card.name, prefix, places);
 
     std::set<std::pair<std::string, std::string>> files{{prefix, prefix + std::string(kAnyFile)}};
-    for (const NamedPlace& place : places) {
+    for (const PolicyResource& place : places) {
         if (!place.any_key.empty() && place.key_start.starts_with(prefix) &&
             files.size() < kMostPrefixesTried) {
             files.emplace(place.key_start, place.any_key);
@@ -177,7 +179,7 @@ Result<std::optional<BucketStock>> BucketCards::stock_in(const proto::Bucket& bu
     stock.bytes = usage.bytes();
     if (may_read(bucket, "uploads")) stock.uploads = usage.uploads();
     if (usage.uncounted_buckets() == 0) {
-        stock.versions = meta::stock_of(usage).objects;
+        stock.versions = meta::amount_of(usage).objects;
         stock.markers = usage.markers();
         if (bucket.has_lock() && may_read(bucket, "object-lock"))
             stock.locked_bytes = usage.locked_bytes();
@@ -192,8 +194,8 @@ Result<std::optional<BucketStock>> BucketCards::stock_in(const proto::Bucket& bu
 // Whether Block Public Access holds a policy or an ACL back, anybody can find out by trying.
 Result<std::optional<bool>> BucketCards::is_public(const proto::Bucket& bucket) {
     if (!may_read(bucket, "policyStatus")) return std::nullopt;
-    const auto rules =
-        s3::rules_of(&deputy_->context()->policies, *view_, bucket, s3::Identity::anonymous());
+    const auto rules = s3::rules_of(&session_client_->context()->policies, *view_, bucket,
+                                    s3::Identity::anonymous());
     if (!rules) return fail(Code::kIo, "the settings of a bucket cannot be read");
     if (rules->policy && rules->policy->is_public && rules->refusal.empty()) return true;
     if (!bucket.has_acls()) return false;

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "console/ops/buckets.h"
-#include "console/ops/deputy.h"
-#include "console/ops/named_places.h"
+#include "console/ops/policy_resources.h"
+#include "console/ops/session_client.h"
 
 namespace hamster::console {
 
@@ -21,8 +21,8 @@ inline constexpr std::size_t kMostPrefixesTried = 100;
 
 class BucketCards {
   public:
-    // Both outlive it. Check Deputy::status() before using its results.
-    BucketCards(Deputy* deputy, const meta::View* view);
+    // Both outlive it. Check SessionClient::status() before using its results.
+    BucketCards(SessionClient* session_client, const meta::View* view);
 
     [[nodiscard]] bool sees_all() const { return lists_buckets_.value_or(false); }
     // Whether ListBuckets shows it to the caller.
@@ -30,7 +30,7 @@ class BucketCards {
     [[nodiscard]] bool may_create();
     // The resources on which the caller's own policies allow something. Wildcard buckets in the
     // policy of a key or session are left out, because those policies only restrict.
-    [[nodiscard]] const std::vector<NamedPlace>& leads() const { return leads_; }
+    [[nodiscard]] const std::vector<PolicyResource>& leads() const { return leads_; }
     // Whether the policy or the ACL of the bucket names the caller.
     [[nodiscard]] Result<bool> names_caller(const proto::Bucket& bucket) const;
 
@@ -46,19 +46,19 @@ class BucketCards {
   private:
     bool may(const S3Request& request);
     bool may_read(const proto::Bucket& bucket, std::string_view setting);
-    [[nodiscard]] Result<std::vector<NamedPlace>> granted_in(const proto::Bucket& bucket) const;
+    [[nodiscard]] Result<std::vector<PolicyResource>> granted_in(const proto::Bucket& bucket) const;
     std::vector<std::string> listable(const std::string& bucket, const std::string& prefix,
-                                      const std::vector<NamedPlace>& places);
+                                      const std::vector<PolicyResource>& places);
     Result<std::optional<BucketStock>> stock_in(const proto::Bucket& bucket);
     Result<std::optional<bool>> is_public(const proto::Bucket& bucket);
     Hints hints_at(const proto::Bucket& bucket, const std::string& prefix);
 
-    Deputy* deputy_;
+    SessionClient* session_client_;
     const meta::View* view_;
     const s3::Rights* rights_;
-    std::optional<bool> lists_buckets_;  // as Deputy::may_of_service()
-    std::vector<NamedPlace> places_;     // of all policies of the caller
-    std::vector<NamedPlace> leads_;
+    std::optional<bool> lists_buckets_;   // as SessionClient::may_of_service()
+    std::vector<PolicyResource> places_;  // of all policies of the caller
+    std::vector<PolicyResource> leads_;
     std::size_t questions_ = 0;
 };
 

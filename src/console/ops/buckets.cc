@@ -57,19 +57,20 @@ Outcome<BucketCursor> opened_cursor(const iam::KeyMaker& keys, std::string_view 
 class BucketSearch {
   public:
     // All pointers outlive it.
-    BucketSearch(Deputy* deputy, const meta::View* view, const BucketsRequest* request,
-                 BucketCursor from)
+    BucketSearch(SessionClient* session_client, const meta::View* view,
+                 const BucketsRequest* request, BucketCursor from)
         : view_(view),
-          who_(&s3::rights_of(deputy->who())),
-          cards_(deputy, view),
+          who_(&s3::rights_of(session_client->who())),
+          cards_(session_client, view),
           filter_(request->filter),
           limit_(request->limit),
           cursor_(std::move(from)) {
         page_.sees_all = cards_.sees_all();
         page_.may_create = cards_.may_create();
-        if (s3::rights_of(deputy->who()).has_own_buckets) owner_ = deputy->who().user;
+        if (s3::rights_of(session_client->who()).has_own_buckets)
+            owner_ = session_client->who().user;
         if (page_.sees_all) starts_[""] = true;
-        for (const NamedPlace& lead : cards_.leads())
+        for (const PolicyResource& lead : cards_.leads())
             starts_[std::string(lead.bucket_start())] |= !lead.is_one_bucket();
     }
 
@@ -136,7 +137,7 @@ class BucketSearch {
     bool is_of_caller(const proto::Bucket& bucket) {
         if (page_.sees_all || (owner_ && bucket.owner() == owner_->view())) return true;
         work_ += cards_.leads().size() / 16;
-        return std::ranges::any_of(cards_.leads(), [&bucket](const NamedPlace& lead) {
+        return std::ranges::any_of(cards_.leads(), [&bucket](const PolicyResource& lead) {
             return lead.is_in(bucket.name());
         });
     }
@@ -184,15 +185,15 @@ Task<Outcome<BucketsPage>> list_buckets(Call* call, BucketsRequest request) {
     }
     CO_TRY_ASSIGN(BucketCursor from, opened_cursor(call->site->keys, request.cursor));
     CO_TRY_ASSIGN(const meta::View view, co_await call->context->metadata->view());
-    Deputy deputy(*call);
-    BucketSearch search(&deputy, &view, &request, std::move(from));
+    SessionClient session_client(*call);
+    BucketSearch search(&session_client, &view, &request, std::move(from));
     for (std::size_t turn_ends = kWorkOfTurn; !search.is_done();) {
         CO_TRY(search.step());
         if (search.work() < turn_ends) continue;
         turn_ends = search.work() + kWorkOfTurn;
         co_await runtime::yield();
     }
-    CO_TRY(deputy.status());
+    CO_TRY(session_client.status());
     co_return search.take_page(call->site->keys);
 }
 
@@ -202,14 +203,14 @@ Task<Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request) 
     CO_TRY_ASSIGN(const meta::View view, co_await call->context->metadata->view());
     CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
     if (!bucket) co_return std::unexpected(s3::refuse(s3::ErrorCode::kNoSuchBucket).error());
-    Deputy deputy(*call);
-    CO_TRY_ASSIGN(const bool is_hidden,
-                  s3::is_hidden_from(s3::rights_of(deputy.who()), view, bucket->bucket_id()));
+    SessionClient session_client(*call);
+    CO_TRY_ASSIGN(const bool is_hidden, s3::is_hidden_from(s3::rights_of(session_client.who()),
+                                                           view, bucket->bucket_id()));
     if (is_hidden)
         co_return iam::refuse(iam::kAccessDenied, "The bucket is one of the second site's own.");
-    BucketCards cards(&deputy, &view);
+    BucketCards cards(&session_client, &view);
     CO_TRY_ASSIGN(BucketDetails details, cards.details_of(*bucket, request.prefix));
-    CO_TRY(deputy.status());
+    CO_TRY(session_client.status());
     co_return details;
 }
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "console/ops/deputy.h"
-#include "console/ops/newcomers.h"
-#include "console/ops/shelter.h"
+#include "console/ops/access_gain.h"
+#include "console/ops/protection.h"
+#include "console/ops/session_client.h"
 #include "crypto/digest.h"
 #include "meta/schema/level.h"
 #include "meta/schema/object_lock.h"
@@ -86,12 +86,12 @@ void describe_parts(const proto::Version& copy, CopyPlan* plan) {
 
 class CopyPlanner {
   public:
-    // `deputy` and `view` outlive it.
-    CopyPlanner(Deputy* deputy, const meta::View* view, CopyPlanRequest request)
-        : deputy_(deputy),
+    // `session_client` and `view` outlive it.
+    CopyPlanner(SessionClient* session_client, const meta::View* view, CopyPlanRequest request)
+        : session_client_(session_client),
           view_(view),
           request_(std::move(request)),
-          now_ms_(deputy->context()->metadata->retention_now()) {}
+          now_ms_(session_client->context()->metadata->retention_now()) {}
 
     Task<Outcome<CopyPlan>> run() {
         CO_TRY(find_source());
@@ -109,9 +109,10 @@ class CopyPlanner {
         CO_TRY(compare_places());
         CO_TRY(look_at_versions());
         if (request_.moves && !has_noted("public") && !has_noted("all_users")) {
-            CO_TRY_ASSIGN(auto found, co_await find_newcomers(deputy_, view_, &from_, &to_));
-            note_if(found == Newcomers::kSome, "others");
-            note_if(found == Newcomers::kTooManyToAsk, "unknown_others");
+            CO_TRY_ASSIGN(auto found,
+                          co_await find_access_gain(session_client_, view_, &from_, &to_));
+            note_if(found == AccessGain::kSome, "others");
+            note_if(found == AccessGain::kTooManyToAsk, "unknown_others");
         }
         plan_.headers.merge(headers_asking_for(to_.version));
         describe_parts(to_.version, &plan_);
@@ -137,12 +138,14 @@ class CopyPlanner {
     [[nodiscard]] S3Request reading() const {
         return S3Request::of_object("GET", request_.bucket, request_.key, request_.version);
     }
-    bool may_read(std::string_view what) { return deputy_->may(*view_, reading().about(what)); }
+    bool may_read(std::string_view what) {
+        return session_client_->may(*view_, reading().about(what));
+    }
 
     Outcome<> find_source() {
         from_.key = request_.key;
         TRY(s3::check_key(from_.key));
-        TRY_ASSIGN(from_.bucket, deputy_->authorize(*view_, reading()));
+        TRY_ASSIGN(from_.bucket, session_client_->authorize(*view_, reading()));
         const auto name =
             request_.version.empty() ? std::nullopt : s3::ops::parse_version_text(request_.version);
         const base::BucketId id = id_of(from_.bucket);
@@ -150,7 +153,7 @@ class CopyPlanner {
                                     : view_->newest(id, from_.key));
         if (!found || found->delete_marker()) {
             const bool may_know =
-                deputy_->may(*view_, Listing{request_.bucket, from_.key}.request());
+                session_client_->may(*view_, Listing{request_.bucket, from_.key}.request());
             if (may_know) return s3::refuse(s3::ErrorCode::kNoSuchKey);
             static const s3::SharedReason why = s3::reason_saying(
                 "The source is missing, and the caller lacks s3:ListBucket for it.");
@@ -274,7 +277,7 @@ class CopyPlanner {
 
     // A file belongs to who writes it, unless the bucket takes it or lets it be given to its owner.
     Outcome<> plan_owner() {
-        const std::string writer(deputy_->who().owner().view());
+        const std::string writer(session_client_->who().owner().view());
         const std::string& old_owner = s3::ops::owner_in(from_.bucket, from_.version.owner());
         if (old_owner == s3::ops::owner_in(to_.bucket, writer)) return {};
         TRY_ASSIGN(const auto setting,
@@ -315,7 +318,7 @@ class CopyPlanner {
                 kBelongings.at(at).drop(copy);
                 losses.push_back(kBelongings.at(at).concern);
             }
-            if (!deputy_->may(*view_, writing(copy))) continue;
+            if (!session_client_->may(*view_, writing(copy))) continue;
             if (!copy.has_retention()) {
                 std::erase(plan_.concerns, "stricter");
                 if (!default_suffices_) std::erase(plan_.concerns, "shorter");
@@ -324,7 +327,7 @@ class CopyPlanner {
             to_.version = std::move(copy);
             return {};
         }
-        TRY(deputy_->authorize(*view_, writing(to_.version)));
+        TRY(session_client_->authorize(*view_, writing(to_.version)));
         return {};
     }
 
@@ -339,10 +342,10 @@ class CopyPlanner {
             const auto is_new = [&](const auto& one) { return !std::ranges::contains(known, one); };
             note_if(std::ranges::any_of(grants, is_new), "old_acl");
         }
-        TRY_ASSIGN(const Shelter before, shelter_of(*view_, std::move(present), now_ms_));
-        TRY_ASSIGN(const Shelter after, shelter_of(*view_, to_, now_ms_));
+        TRY_ASSIGN(const Protection before, protection_of(*view_, std::move(present), now_ms_));
+        TRY_ASSIGN(const Protection after, protection_of(*view_, to_, now_ms_));
         note_if(after.readers > before.readers,
-                after.readers == Shelter::Readers::kAnybody ? "public" : "all_users");
+                after.readers == Protection::Readers::kAnybody ? "public" : "all_users");
         note_if(after.expires_ms < before.expires_ms, "expires");
         note_if((request_.moves || keeps_name()) && after.replicas < before.replicas,
                 "replication");
@@ -361,12 +364,12 @@ class CopyPlanner {
         }
         const Listing versions{request_.bucket, from_.key, true, true};
         TRY_ASSIGN(const auto old, meta::named_version(*view_, id_of(from_.bucket), from_.key, {}));
-        note_if(!deputy_->may(*view_, versions.request()) || (old && !old->delete_marker()),
+        note_if(!session_client_->may(*view_, versions.request()) || (old && !old->delete_marker()),
                 "null_version");
         return {};
     }
 
-    Deputy* deputy_;
+    SessionClient* session_client_;
     const meta::View* view_;
     CopyPlanRequest request_;
     std::uint64_t now_ms_;
@@ -380,11 +383,11 @@ class CopyPlanner {
 }  // namespace
 
 Task<Outcome<CopyPlan>> plan_copy(Call* call, CopyPlanRequest request) {
-    Deputy deputy(*call);
-    CO_TRY_ASSIGN(const meta::View view, co_await deputy.context()->metadata->view());
-    CopyPlanner planner(&deputy, &view, std::move(request));
+    SessionClient session_client(*call);
+    CO_TRY_ASSIGN(const meta::View view, co_await session_client.context()->metadata->view());
+    CopyPlanner planner(&session_client, &view, std::move(request));
     auto plan = co_await planner.run();
-    CO_TRY(deputy.status());
+    CO_TRY(session_client.status());
     co_return plan;
 }
 

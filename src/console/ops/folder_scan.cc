@@ -105,7 +105,7 @@ Result<void> FolderScan::step_current(std::size_t rows) {
 }
 
 Result<void> FolderScan::step_past(std::size_t rows) {
-    meta::PastWalk walk(view_, bucket_, request_.prefix);
+    meta::PointInTimeWalk walk(view_, bucket_, request_.prefix);
     if (inside_ == Inside::kDone && !folder_of(after_).empty()) {
         walk.skip_prefix(folder_of(after_));
     } else if (!after_.empty()) {
@@ -129,7 +129,7 @@ Result<void> FolderScan::step_past(std::size_t rows) {
     }
 }
 
-Result<void> FolderScan::look_at_file(meta::PastWalk& walk, const std::string& key) {
+Result<void> FolderScan::look_at_file(meta::PointInTimeWalk& walk, const std::string& key) {
     after_ = key;
     if (!passes(key)) {
         walk.skip_key(key);
@@ -152,7 +152,7 @@ Result<void> FolderScan::look_at_file(meta::PastWalk& walk, const std::string& k
     return {};
 }
 
-Result<void> FolderScan::look_at_folder(meta::PastWalk& walk, const std::string& key,
+Result<void> FolderScan::look_at_folder(meta::PointInTimeWalk& walk, const std::string& key,
                                         const std::string& folder) {
     const auto pass = [&](std::optional<bool> listed_as_deleted) {
         leave_folder(folder, listed_as_deleted);

@@ -11,7 +11,7 @@
 
 #include "console/ops/browse.h"
 #include "console/ops/name_filter.h"
-#include "meta/view/past_walk.h"
+#include "meta/view/point_in_time_walk.h"
 
 namespace hamster::console {
 
@@ -46,8 +46,8 @@ class FolderScan {
     Result<void> read_cursor();
     Result<void> step_current(std::size_t rows);
     Result<void> step_past(std::size_t rows);
-    Result<void> look_at_file(meta::PastWalk& walk, const std::string& key);
-    Result<void> look_at_folder(meta::PastWalk& walk, const std::string& key,
+    Result<void> look_at_file(meta::PointInTimeWalk& walk, const std::string& key);
+    Result<void> look_at_folder(meta::PointInTimeWalk& walk, const std::string& key,
                                 const std::string& folder);
     void leave_folder(std::string folder, std::optional<bool> listed_as_deleted);
 

@@ -7,8 +7,8 @@
 #include <iostream>
 #include <map>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "kv/memory_store.h"
 #include "meta/testing/scene.h"
 #include "s3/ops/version_ids.h"

@@ -24,7 +24,7 @@ namespace {
 constexpr std::uint64_t kLatestKeyEndMs = 253'402'300'799'999;  // dates have four digits
 
 // What the caller may do with keys, as of one view. An empty reason: it may.
-struct KeyStanding {
+struct KeyPermissions {
     std::string kind;
     proto::Credential key;  // of the session; empty for root
     bool is_limited = false;
@@ -43,12 +43,12 @@ struct KeyStanding {
     }
 };
 
-KeyStanding without_keys(std::string kind, const std::string& why) {
+KeyPermissions without_keys(std::string kind, const std::string& why) {
     return {std::move(kind), {}, false, why, why, why, why};
 }
 
 // Sets the subject of the call, too.
-Outcome<KeyStanding> standing_of(iam::Call& call) {
+Outcome<KeyPermissions> standing_of(iam::Call& call) {
     if (call.who->rights == nullptr) {
         return without_keys("root",
                             "Root has no stored keys: its key pairs are given to `hamster serve`. "
@@ -67,7 +67,7 @@ Outcome<KeyStanding> standing_of(iam::Call& call) {
     call.subject = std::move(*subject);
     const bool is_limited = !who.of_key.all().empty() || !who.of_session.all().empty();
     const auto why_not = [&](const char* action) -> std::string {
-        s3::QueryQuestion question{
+        s3::IamAuthzRequest question{
             .permission = action, .resource = s3::arn_of(call.subject), .is_own = true};
         if (call.authorize(who, std::move(question), call.subject)) return {};
         return is_limited ? fmt::format(
@@ -77,18 +77,18 @@ Outcome<KeyStanding> standing_of(iam::Call& call) {
                           : fmt::format("A policy denies you {}.", action);
     };
     if (!who.is_temporary) {
-        return KeyStanding{"user",
-                           std::move(*key),
-                           is_limited,
-                           why_not("iam:ListAccessKeys"),
-                           why_not("iam:CreateAccessKey"),
-                           why_not("iam:DeleteAccessKey"),
-                           why_not("iam:UpdateAccessKey")};
+        return KeyPermissions{"user",
+                              std::move(*key),
+                              is_limited,
+                              why_not("iam:ListAccessKeys"),
+                              why_not("iam:CreateAccessKey"),
+                              why_not("iam:DeleteAccessKey"),
+                              why_not("iam:UpdateAccessKey")};
     }
     const std::string why =
         "After single sign-on your keys are temporary. They are not listed, and end when you sign "
         "out at the latest.";
-    return KeyStanding{
+    return KeyPermissions{
         "sign-on", std::move(*key), is_limited, why, why_not("iam:CreateAccessKey"), why, why};
 }
 
@@ -108,7 +108,7 @@ boost::json::object limits_in(const proto::Command& command) {
 }
 
 // It may run more than once, and on the pool: to find the keys of a user is to read those of all.
-using KeyPlan = std::function<Outcome<>(iam::Call& call, const KeyStanding& standing)>;
+using KeyPlan = std::function<Outcome<>(iam::Call& call, const KeyPermissions& standing)>;
 
 Task<Outcome<>> plan_own_keys(const Call* call, std::string_view operation, KeyPlan work) {
     CO_TRY_ASSIGN(const s3::VerifiedQuery query,
@@ -126,7 +126,7 @@ Task<Outcome<>> plan_own_keys(const Call* call, std::string_view operation, KeyP
         s3::Identity fresh;
         TRY_ASSIGN(const auto* who, s3::confirm_key(&apart, view, query.identity(), &fresh));
         iam::Call own{&apart, &query, who, &view, &call->site->keys, command, call->now_ms()};
-        TRY_ASSIGN(const KeyStanding standing, standing_of(own));
+        TRY_ASSIGN(const KeyPermissions standing, standing_of(own));
         TRY(work(own, standing));
         *command->mutable_caller() =
             call->caller(operation, &query.identity(), limits_in(*command));
@@ -141,7 +141,7 @@ std::string too_many_keys() {
     return fmt::format("You have {} keys or more. Revoke one first.", kMaxOwnKeys);
 }
 
-Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing) {
+Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyPermissions& standing) {
     MyKeys answer;
     answer.kind = standing.kind;
     answer.can_list = standing.why_not_list.empty();
@@ -157,7 +157,7 @@ Outcome<MyKeys> describe_keys(const iam::Call& call, const KeyStanding& standing
     answer.can_create = answer.note.empty();
     answer.can_limit = answer.can_create && !standing.is_limited;
     if (answer.note.empty()) answer.note = standing.why_not_list;
-    TRY_ASSIGN(const meta::UseRecord record, meta::use_record(*call.view));
+    TRY_ASSIGN(const meta::KeyUseTracking record, meta::key_use_tracking(*call.view));
     answer.keys.reserve(keys.size());
     for (const proto::Credential& key : keys) {
         const std::string why_not = standing.why_not_this(standing.why_not_revoke, key);
@@ -190,7 +190,7 @@ Outcome<MyNewKey> plan_lasting_key(iam::Call& call, MyNewKey wanted, const std::
     TRY(iam::check_key_name(*call.view, name));
     TRY_ASSIGN(const auto keys, call.keys_of_subject());
     if (keys.size() >= kMaxOwnKeys) return iam::refuse(iam::kLimitExceeded, too_many_keys());
-    const iam::KeyPair pair = call.keys->lasting_pair();
+    const iam::KeyPair pair = call.keys->long_term_pair();
     proto::Credential key = call.keys->sealed(pair, call.subject.id());
     key.set_expires_ms(wanted.expires_ms);
     key.set_policy(wanted.policy);
@@ -218,7 +218,7 @@ Outcome<MyNewKey> plan_temporary_key(iam::Call& call, const proto::KeySession& a
                     key.session().policy()};
 }
 
-Outcome<MyNewKey> plan_new_key(iam::Call& call, const KeyStanding& standing,
+Outcome<MyNewKey> plan_new_key(iam::Call& call, const KeyPermissions& standing,
                                const MyKeyRequest& request) {
     if (!standing.why_not_create.empty())
         return iam::refuse(iam::kAccessDenied, standing.why_not_create);
@@ -252,7 +252,7 @@ Outcome<MyNewKey> plan_new_key(iam::Call& call, const KeyStanding& standing,
     return plan_temporary_key(call, own.session(), std::move(wanted));
 }
 
-Outcome<> check_may_change(const iam::Call& call, const KeyStanding& standing,
+Outcome<> check_may_change(const iam::Call& call, const KeyPermissions& standing,
                            const std::string& why_not_any, const std::string& id) {
     if (!why_not_any.empty()) return iam::refuse(iam::kAccessDenied, why_not_any);
     TRY_ASSIGN(const auto key, call.view->credential(id));
@@ -279,7 +279,7 @@ Task<Outcome<admin::Nothing>> change_own_key(const Call* call, std::string_view 
 
 Task<Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing /*request*/) {
     MyKeys answer;
-    KeyPlan plan = [&answer](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+    KeyPlan plan = [&answer](iam::Call& own, const KeyPermissions& standing) -> Outcome<> {
         TRY_ASSIGN(answer, describe_keys(own, standing));
         return {};
     };
@@ -289,7 +289,7 @@ Task<Outcome<MyKeys>> list_my_keys(Call* call, admin::Nothing /*request*/) {
 
 Task<Outcome<MyNewKey>> create_my_key(Call* call, MyKeyRequest request) {
     MyNewKey answer;
-    KeyPlan plan = [&](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+    KeyPlan plan = [&](iam::Call& own, const KeyPermissions& standing) -> Outcome<> {
         TRY_ASSIGN(answer, plan_new_key(own, standing, request));
         return {};
     };
@@ -308,7 +308,7 @@ Task<Outcome<MyNewKey>> create_my_key(Call* call, MyKeyRequest request) {
 }
 
 Task<Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request) {
-    KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+    KeyPlan plan = [&request](iam::Call& own, const KeyPermissions& standing) -> Outcome<> {
         TRY(check_may_change(own, standing, standing.why_not_revoke, request.access_key_id));
         own.change().mutable_erase_key()->set_access_key_id(request.access_key_id);
         return {};
@@ -317,7 +317,7 @@ Task<Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request) {
 }
 
 Task<Outcome<admin::Nothing>> rename_my_key(Call* call, admin::KeyRenaming request) {
-    KeyPlan plan = [&request](iam::Call& own, const KeyStanding& standing) -> Outcome<> {
+    KeyPlan plan = [&request](iam::Call& own, const KeyPermissions& standing) -> Outcome<> {
         TRY(check_may_change(own, standing, standing.why_not_rename, request.access_key_id));
         return iam::plan_key_name(*own.view, request.access_key_id, request.key_name, own.command);
     };

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "console/ops/letter_table.h"
 
 namespace hamster::console {

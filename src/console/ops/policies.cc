@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "access/admin_actions.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "console/call.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/explain_access.h"
@@ -57,7 +57,7 @@ Outcome<bool> look_at_target(const Call& call, const meta::View& view,
                              const PolicyCheckRequest& request, PolicyReview* review) {
     if (request.kind == "trust") {
         TRY_ASSIGN(const s3::VerifiedQuery query, query_of_session(call));
-        const s3::QueryQuestion question{"iam:ListUsers", "*"};
+        const s3::IamAuthzRequest question{"iam:ListUsers", "*"};
         return s3::authorize_query(call.context, query, s3::rights_of(call.who()), question)
             .has_value();
     }
@@ -77,8 +77,8 @@ Outcome<bool> look_at_target(const Call& call, const meta::View& view,
     return true;
 }
 
-Outcome<s3::AccessQuestion> question_in(const PolicyExplainRequest& request) {
-    s3::AccessQuestion question{
+Outcome<s3::PolicySimulation> question_in(const PolicyExplainRequest& request) {
+    s3::PolicySimulation question{
         .user = request.user, .action = request.action, .resource = request.bucket, .facts = {}};
     if (!request.key.empty()) question.resource += "/" + request.key;
     bool fits = request.context.size() <= kMaxContextKeys &&
@@ -102,18 +102,18 @@ Outcome<s3::AccessQuestion> question_in(const PolicyExplainRequest& request) {
 
 // Leaves out of the question what the caller may not know.
 Outcome<> confine_to_caller(const Call& call, const meta::View& view,
-                            const PolicyExplainRequest& request, s3::AccessQuestion* question) {
+                            const PolicyExplainRequest& request, s3::PolicySimulation* question) {
     TRY(may_use_policy(call, view, "GET", request.bucket));
     TRY(may_use_policy(call, view, "PUT", request.bucket));
     const auto place = access::find_action(request.action);
-    if (!place || access::known_actions()[*place].needs == access::Needs::kNothing) {
+    if (!place || access::known_actions()[*place].needs == access::ResourceType::kNothing) {
         return iam::refuse(iam::kValidationError,
                            "This is no action on a bucket or an object, such as s3:GetObject.");
     }
     const access::Action& action = access::known_actions()[*place];
     question->action = action.name;
-    if (action.needs == access::Needs::kBucket) question->resource = request.bucket;
-    if (action.needs == access::Needs::kObject && request.key.empty())
+    if (action.needs == access::ResourceType::kBucket) question->resource = request.bucket;
+    if (action.needs == access::ResourceType::kObject && request.key.empty())
         return iam::refuse(iam::kValidationError,
                            question->action + " needs the key of an object.");
 
@@ -131,7 +131,8 @@ Outcome<> confine_to_caller(const Call& call, const meta::View& view,
     return {};
 }
 
-Outcome<PolicyExplanation> explanation_of(const Result<s3::AccessAnswer>& answer, bool is_partial) {
+Outcome<PolicyExplanation> explanation_of(const Result<s3::PolicySimulationResult>& answer,
+                                          bool is_partial) {
     if (!answer && answer.error().code == Code::kNotFound)
         return iam::refuse(iam::kNoSuchEntity, answer.error().context);
     if (!answer && answer.error().code == Code::kInvalid)
@@ -183,7 +184,7 @@ Task<Outcome<PolicyExplanation>> explain_policy(Call* call, PolicyExplainRequest
         co_return iam::refuse(iam::kValidationError,
                               "kind is bucket, or identity with a document.");
     }
-    CO_TRY_ASSIGN(s3::AccessQuestion question, question_in(request));
+    CO_TRY_ASSIGN(s3::PolicySimulation question, question_in(request));
     const std::uint64_t now_ms = call->now_ms();
     if (request.kind == "identity") {
         if (!request.resource.empty()) question.resource = request.resource;
@@ -201,9 +202,9 @@ Task<Outcome<PolicyExplanation>> explain_policy(Call* call, PolicyExplainRequest
 Task<Outcome<PolicyActions>> policy_actions(Call* /*call*/, admin::Nothing /*request*/) {
     PolicyActions answer;
     for (const access::Action& action : access::known_actions()) {
-        const char* const on = action.needs == access::Needs::kBucket   ? "bucket"
-                               : action.needs == access::Needs::kObject ? "object"
-                                                                        : "other";
+        const char* const on = action.needs == access::ResourceType::kBucket   ? "bucket"
+                               : action.needs == access::ResourceType::kObject ? "object"
+                                                                               : "other";
         answer.actions.push_back({std::string(action.name), on});
     }
     for (const std::string_view name : access::admin_actions())

@@ -66,7 +66,7 @@ std::unexpected<iam::Fault> wrong_key(const Call& call) {
 
 // From what this node knows: root must be able to sign in without a quorum.
 Task<Outcome<Welcome>> welcome(Call* call, admin::Nothing /*request*/) {
-    SignOns* const sign_ons = call->site->sign_ons;
+    SignOnState* const sign_ons = call->site->sign_ons;
     const meta::View view = call->context->metadata->here();
     auto offers = sign_ons->known(view);
     if (!offers) {
@@ -75,7 +75,7 @@ Task<Outcome<Welcome>> welcome(Call* call, admin::Nothing /*request*/) {
                                                              runtime::WorkKind::kComputes));
     }
     Welcome answer;
-    for (SignOns::Offer& one : *offers)
+    for (SignOnState::Offer& one : *offers)
         answer.sign_ons.push_back({std::move(one.provider), std::move(one.label)});
     co_return answer;
 }
@@ -99,7 +99,7 @@ Task<Outcome<Entry>> sign_in(Call* call, SignInRequest request) {
 }
 
 Task<Outcome<SessionFacts>> describe_session(Call* call, admin::Nothing /*request*/) {
-    const Site& site = *call->site;
+    const SharedState& site = *call->site;
     CO_TRY_ASSIGN(const s3::VerifiedQuery query,
                   s3::Authenticator::verify_query_in(call->session->caller, *call->head, "",
                                                      call->visit->request_id()));

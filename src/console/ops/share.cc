@@ -7,13 +7,13 @@
 #include <boost/json/value.hpp>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "console/ops/deputy.h"
+#include "console/ops/session_client.h"
 #include "console/replies.h"
 #include "iam/change.h"
 #include "iam/sessions.h"
-#include "meta/replica/on_behalf.h"
+#include "meta/replica/attributing_group.h"
 #include "meta/schema/origin.h"
 #include "s3/ops/version_ids.h"
 
@@ -108,8 +108,8 @@ Task<Outcome<s3::Credential>> key_for_link(const Call* call, std::string policy,
     };
     boost::json::object details;
     details["document"] = policy;
-    meta::OnBehalf asked(call->context->metadata,
-                         call->caller("ShareObject", &call->who(), details));
+    meta::AttributingGroup asked(call->context->metadata,
+                                 call->caller("ShareObject", &call->who(), details));
     CO_TRY(co_await iam::change(&asked, nullptr, std::move(plan)));
     s3::Credential key;
     key.secret = pair.secret_access_key;
@@ -138,7 +138,7 @@ Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* reques
                                     std::string* key_id) {
     CO_TRY(check_share(*request));
     CO_TRY_ASSIGN(const LinkOrigin origin, origin_of_links(*call));
-    Deputy deputy(*call);
+    SessionClient session_client(*call);
     S3Request read = S3Request::of_object("GET", request->bucket, request->key, request->version);
     s3::RequestHead head;
     head.method = "GET";
@@ -146,7 +146,7 @@ Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* reques
     head.query = read.query;
     head.headers.push_back({"host", origin.host});
     read.headers.push_back(first_byte());
-    auto as_caller = co_await deputy.perform(std::move(read));
+    auto as_caller = co_await session_client.perform(std::move(read));
     CO_TRY(check_read(as_caller));
 
     // A link from the second of a stop would have ended with it.
@@ -180,12 +180,12 @@ Task<Outcome<SharedLink>> make_link(const Call* call, const ShareRequest* reques
     link.url = origin.scheme + origin.host + s3::target_of(head);
 
     // A policy may allow the object, but forbid links. A very short link may have ended already.
-    const s3::RequestHead& own = deputy.bare_head();
+    const s3::RequestHead& own = session_client.bare_head();
     head.client = own.client;
     head.secure = origin.scheme == "https://";
     head.headers.insert(head.headers.end(), own.headers.begin(), own.headers.end());
     head.headers.push_back(first_byte());
-    auto as_link = co_await deputy.perform_signed(std::move(head));
+    auto as_link = co_await session_client.perform_signed(std::move(head));
     Outcome<> works = check_read(as_link);
     if (works || call->now_ms() >= link.ends_ms) co_return link;
     works.error().message = "You may read this file, but not by a link: " + works.error().message;

@@ -13,13 +13,13 @@
 #include "console/call.h"
 #include "console/openid.h"
 #include "crypto/digest.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "iam/change.h"
-#include "iam/logged.h"
+#include "iam/request_logging.h"
 #include "iam/sessions.h"
 #include "iam/sts.h"
 #include "iam/token_rules.h"
-#include "meta/replica/on_behalf.h"
+#include "meta/replica/attributing_group.h"
 #include "s3/auth/principals.h"
 
 namespace hamster::console {
@@ -65,7 +65,8 @@ std::string unguessable(const iam::KeyMaker& keys) {
 // It counts as a request that waits for a provider while it lives.
 class Asking {
   public:
-    explicit Asking(SignOns* sign_ons) : sign_ons_(sign_ons), may_ask_(sign_ons->begin_asking()) {}
+    explicit Asking(SignOnState* sign_ons)
+        : sign_ons_(sign_ons), may_ask_(sign_ons->begin_asking()) {}
     Asking(const Asking&) = delete;
     Asking& operator=(const Asking&) = delete;
     ~Asking() {
@@ -77,7 +78,7 @@ class Asking {
     }
 
   private:
-    SignOns* sign_ons_;
+    SignOnState* sign_ons_;
     bool may_ask_;
 };
 
@@ -139,7 +140,7 @@ Task<Outcome<Tokens>> exchange_code(const Call* call, const proto::Entity* provi
         CO_TRY_ASSIGN(secret, call->site->keys.secrets->open(base::as_bytes(sealed),
                                                              base::as_bytes(context)));
     }
-    iam::ProviderQuestion question = code_exchange(*endpoints, *flow, code, secret);
+    iam::ProviderHttpRequest question = code_exchange(*endpoints, *flow, code, secret);
     auto answer = co_await call->site->fetch(call->context->world, std::move(question));
     if (!answer) co_return unreachable(provider->issuer(), answer.error().context);
     co_return tokens_in(*answer, *flow);
@@ -179,8 +180,8 @@ Task<Outcome<iam::WebToken>> verify_tokens(const Call* call, const proto::Entity
 Task<Outcome<bool>> ask_userinfo(const Call* call, std::string url, std::string access_token,
                                  iam::WebToken* token) {
     if (url.empty() || access_token.empty()) co_return true;
-    iam::ProviderQuestion question{.url = std::move(url),
-                                   .authorization = "Bearer " + access_token};
+    iam::ProviderHttpRequest question{.url = std::move(url),
+                                      .authorization = "Bearer " + access_token};
     auto answer = co_await call->site->fetch(call->context->world, std::move(question));
     const Outcome<s3::SentFacts> claims =
         answer ? userinfo_in(*answer, *token)
@@ -232,7 +233,7 @@ Task<Outcome<iam::KeyPair>> assume_for(const Call* call, const iam::WebToken* to
     };
     boost::json::object details;
     if (!role_arn.empty()) details["RoleArn"] = role_arn;
-    meta::OnBehalf asked(call->context->metadata, call->caller("SignIn", nullptr, details));
+    meta::AttributingGroup asked(call->context->metadata, call->caller("SignIn", nullptr, details));
     CO_TRY(co_await iam::change(&asked, nullptr, std::move(plan)));
     co_return pair;
 }
@@ -321,7 +322,7 @@ Task<Outcome<Entry>> finish_sign_on(Call* call, SignOnFinishRequest request) {
     CO_TRY_ASSIGN(auto tokens, co_await exchange_code(call, &provider, &endpoints, &record.flow,
                                                       std::move(request.code)));
     CO_TRY_ASSIGN(auto token, co_await verify_tokens(call, &provider, &record.flow, &tokens));
-    call->vouched_for = iam::person_of(token);
+    call->verified_subject = iam::person_of(token);
     CO_TRY_ASSIGN(auto has_all_claims,
                   co_await ask_userinfo(call, endpoints.userinfo, tokens.access, &token));
     CO_TRY_ASSIGN(auto pair, co_await assume_first_role(call, &provider, &token, has_all_claims));

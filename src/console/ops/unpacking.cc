@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "console/s3_route.h"
 
 namespace hamster::console {
@@ -126,18 +126,18 @@ Task<S3Result<FirstReading>> try_unpacking(std::unique_ptr<objects::BodyReader> 
     co_return found;
 }
 
-Task<iam::Outcome<s3::Reply>> open_for_showing(Deputy* deputy, S3Request request) {
-    CO_TRY_ASSIGN(s3::Reply reply, co_await deputy->perform(request));
+Task<iam::Outcome<s3::Reply>> open_for_showing(SessionClient* session_client, S3Request request) {
+    CO_TRY_ASSIGN(s3::Reply reply, co_await session_client->perform(request));
     const Packing* const packing = packing_of(reply);
-    disarm(reply, request.key);
+    sanitize_object_reply(reply, request.key);
     if (packing != nullptr) reply.header("Content-Encoding", std::string(packing->encoding));
     co_return reply;
 }
 
 }  // namespace
 
-Task<S3Result<SavedFile>> open_for_saving(Deputy* deputy, S3Request request) {
-    CO_TRY_ASSIGN(s3::Reply reply, co_await deputy->perform(request));
+Task<S3Result<SavedFile>> open_for_saving(SessionClient* session_client, S3Request request) {
+    CO_TRY_ASSIGN(s3::Reply reply, co_await session_client->perform(request));
     const Packing* const packing = packing_of(reply);
     if (packing == nullptr || is_named_as_packed(request.key))
         co_return SavedFile{std::move(reply)};
@@ -145,7 +145,7 @@ Task<S3Result<SavedFile>> open_for_saving(Deputy* deputy, S3Request request) {
     if (packing->is_deflated && reply.stream_length <= kMostUnpackedBytes) {
         CO_TRY_ASSIGN(found, co_await try_unpacking(std::move(reply.stream)));
         request.headers.push_back({"if-match", header_in(reply, "etag")});
-        CO_TRY_ASSIGN(reply, co_await deputy->perform(std::move(request)));
+        CO_TRY_ASSIGN(reply, co_await session_client->perform(std::move(request)));
     }
     if (!found.is_whole || reply.stream == nullptr)
         co_return SavedFile{std::move(reply), std::string(found.is_packed ? packing->ending : "")};
@@ -161,17 +161,17 @@ Task<iam::Outcome<s3::Reply>> download_unpacked(Call* call) {
     CO_TRY(s3::check_key(key));
     S3Request request = S3Request::of_object("GET", std::string(head.param("bucket").value_or("")),
                                              key, head.param("version").value_or(""));
-    Deputy deputy(*call);
+    SessionClient session_client(*call);
     if (const auto type = head.param("shown_as")) {
         request.query.push_back({"response-content-type", std::string(*type), true});
         // The page has looked at its start, to decide how it may be shown.
         request.headers.push_back({"if-match", std::string(head.param("etag").value_or("*"))});
-        auto shown = co_await open_for_showing(&deputy, std::move(request));
+        auto shown = co_await open_for_showing(&session_client, std::move(request));
         co_return shown;
     }
-    CO_TRY_ASSIGN(SavedFile saved, co_await open_for_saving(&deputy, std::move(request)));
+    CO_TRY_ASSIGN(SavedFile saved, co_await open_for_saving(&session_client, std::move(request)));
     saved.reply.headers.clear();  // they are about the stored bytes
-    disarm(saved.reply, key + saved.ending);
+    sanitize_object_reply(saved.reply, key + saved.ending);
     co_return std::move(saved.reply);
 }
 

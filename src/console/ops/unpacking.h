@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "console/ops/deputy.h"
+#include "console/ops/session_client.h"
 
 namespace hamster::console {
 
@@ -14,8 +14,9 @@ struct SavedFile {
     std::string ending = {};  // to add to the name
 };
 // An object is decompressed only after a first pass has shown that all of it can be. A damaged or
-// wrongly labelled one is saved as it is stored. `deputy` outlives the task.
-runtime::Task<s3::S3Result<SavedFile>> open_for_saving(Deputy* deputy, S3Request request);
+// wrongly labelled one is saved as it is stored. `session_client` outlives the task.
+runtime::Task<s3::S3Result<SavedFile>> open_for_saving(SessionClient* session_client,
+                                                       S3Request request);
 
 // Serves the object named by the parameters `bucket`, `key` and `version`, as above. With
 // `shown_as` (a content type) and `etag` it serves a preview, which the browser decompresses.

@@ -27,13 +27,13 @@ constexpr iam::FaultCode kTooManyFiles{"TooManyFiles", 400};
 
 class ZipCount {
   public:
-    // `deputy` outlives it.
-    ZipCount(Deputy* deputy, ZipSelection selection)
-        : deputy_(deputy), selection_(std::move(selection)) {}
+    // `session_client` outlives it.
+    ZipCount(SessionClient* session_client, ZipSelection selection)
+        : session_client_(session_client), selection_(std::move(selection)) {}
 
     Task<Outcome<ZipEstimate>> run() {
         while (!selection_.is_done() && selection_.examined() < kMostKeysCounted) {
-            CO_TRY_ASSIGN(auto objects, co_await selection_.next(deputy_));
+            CO_TRY_ASSIGN(auto objects, co_await selection_.next(session_client_));
             for (ZipObject& object : objects) {
                 CO_TRY(co_await add(std::move(object)));
             }
@@ -46,7 +46,7 @@ class ZipCount {
             }
             co_await runtime::yield();
         }
-        CO_TRY(deputy_->status());
+        CO_TRY(session_client_->status());
         // Else a download could search for long, and not notice that its client has gone.
         if (!selection_.is_done()) {
             co_return iam::refuse(kTooManyFiles,
@@ -67,7 +67,7 @@ class ZipCount {
     Task<Outcome<>> add(ZipObject object) {
         bool is_denied = false;
         if (!object.is_listed) {
-            auto head = co_await deputy_->perform(selection_.request_for("HEAD", object));
+            auto head = co_await session_client_->perform(selection_.request_for("HEAD", object));
             const s3::ErrorCode code = head ? s3::ErrorCode::kInvalidRequest : head.error().code;
             if (code == s3::ErrorCode::kNoSuchKey) co_return Outcome<>{};
             is_denied = code == s3::ErrorCode::kAccessDenied;
@@ -77,8 +77,8 @@ class ZipCount {
             object.size = head ? head->head_length : 0;
         } else if (!object.is_folder() && estimate_.files < kMostFilesAsked) {
             if (estimate_.files % 100 == 99) co_await runtime::yield();
-            is_denied = !deputy_->may(deputy_->context()->metadata->here(),
-                                      selection_.request_for("GET", object));
+            is_denied = !session_client_->may(session_client_->context()->metadata->here(),
+                                              selection_.request_for("GET", object));
         }
         ++entries_;
         memory_ += kMemoryOfZipEntry + selection_.path_of(object).size();
@@ -88,7 +88,7 @@ class ZipCount {
         co_return Outcome<>{};
     }
 
-    Deputy* deputy_;
+    SessionClient* session_client_;
     ZipSelection selection_;
     ZipEstimate estimate_;
     std::uint64_t entries_ = 0;
@@ -96,8 +96,8 @@ class ZipCount {
 };
 
 Task<Outcome<ZipEstimate>> estimate_zip(const Call* call, ZipSelection selection) {
-    Deputy deputy(*call);
-    ZipCount count(&deputy, std::move(selection));
+    SessionClient session_client(*call);
+    ZipCount count(&session_client, std::move(selection));
     auto estimate = co_await count.run();
     if (estimate && *call->site->zip_memory + count.memory() > kMostZipMemoryOfNode) {
         co_return iam::refuse({"SlowDown", 503},
@@ -137,7 +137,7 @@ Task<Outcome<s3::Reply>> download_zip(Call* call) {
     s3::Reply reply;
     reply.header("Content-Type", "application/zip");
     reply.header("Content-Disposition", attachment(estimate.file_name));
-    reply.stream = std::make_unique<ZipStream>(Deputy(*call), std::move(selection),
+    reply.stream = std::make_unique<ZipStream>(SessionClient(*call), std::move(selection),
                                                call->site->zip_memory.get());
     reply.stream_length = s3::kUnknownLength;
     co_return reply;

@@ -47,7 +47,7 @@ std::uint64_t hash_of_path(std::string_view path) {
 
 }  // namespace
 
-std::string harmless_name(std::string_view name) {
+std::string sanitized_name(std::string_view name) {
     // Windows drops dots and spaces at the end of a name.
     if (name.find_first_not_of(". ") == std::string_view::npos) {
         std::string blank(std::clamp<std::size_t>(name.size(), 1, kMostNameBytes), '_');
@@ -83,14 +83,14 @@ std::string ZipNames::add_folders(std::string_view path) {
     std::string folder;
     while (path.contains('/')) {
         const std::size_t slash = path.find('/');
-        folder = add(folder, harmless_name(path.substr(0, slash)), true) + "/";
+        folder = add(folder, sanitized_name(path.substr(0, slash)), true) + "/";
         path.remove_prefix(slash + 1);
     }
     return folder;
 }
 
 std::string ZipNames::of_file(std::string_view path) {
-    return add(add_folders(path), harmless_name(path.substr(path.rfind('/') + 1)), false);
+    return add(add_folders(path), sanitized_name(path.substr(path.rfind('/') + 1)), false);
 }
 
 std::string ZipNames::of_folder(std::string_view path) {

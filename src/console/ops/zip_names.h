@@ -12,7 +12,7 @@
 namespace hamster::console {
 
 // Sanitizes one path component, replacing what is dangerous with _.
-std::string harmless_name(std::string_view name);
+std::string sanitized_name(std::string_view name);
 
 class ZipNames {
   public:

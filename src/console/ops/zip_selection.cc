@@ -34,7 +34,7 @@ Outcome<ZipSelection> ZipSelection::of(ZipRequest request) {
     return ZipSelection(std::move(request));
 }
 
-runtime::Task<Outcome<std::vector<ZipObject>>> ZipSelection::next(Deputy* deputy) {
+runtime::Task<Outcome<std::vector<ZipObject>>> ZipSelection::next(SessionClient* session_client) {
     const std::string key = request_.prefix + request_.names.at(at_);
     const bool is_file = !request_.names[at_].empty() && !key.ends_with('/');
     std::vector<ZipObject> objects;
@@ -49,7 +49,7 @@ runtime::Task<Outcome<std::vector<ZipObject>>> ZipSelection::next(Deputy* deputy
                          .at_ms = request_.at_ms,
                          .cursor = cursor_,
                          .limit = is_file ? 1 : kMostEntriesOfPage};
-    auto read = co_await read_folder(deputy, std::move(wanted));
+    auto read = co_await read_folder(session_client, std::move(wanted));
     if (!read && read.error().code.name == iam::kAccessDenied.name) {
         read.error().message =
             fmt::format("You may not list all {} in {}/{}", request_.at_ms ? "versions" : "files",
@@ -87,7 +87,7 @@ std::string ZipSelection::file_name() const {
     std::string path = request_.bucket + "/" + request_.prefix;
     if (request_.names.size() == 1) path += request_.names.front();
     path.resize(path.find_last_not_of('/') + 1);
-    return harmless_name(path.substr(path.rfind('/') + 1)) + ".zip";
+    return sanitized_name(path.substr(path.rfind('/') + 1)) + ".zip";
 }
 
 }  // namespace hamster::console

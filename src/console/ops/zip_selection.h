@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "console/ops/deputy.h"
+#include "console/ops/session_client.h"
 #include "console/ops/zip.h"
 
 namespace hamster::console {
@@ -31,9 +31,9 @@ class ZipSelection {
     // ValidationError.
     static iam::Outcome<ZipSelection> of(ZipRequest request);
 
-    // Returns the next objects, possibly none. It may be called again after an error. `deputy`
-    // outlives the task.
-    runtime::Task<iam::Outcome<std::vector<ZipObject>>> next(Deputy* deputy);
+    // Returns the next objects, possibly none. It may be called again after an error.
+    // `session_client` outlives the task.
+    runtime::Task<iam::Outcome<std::vector<ZipObject>>> next(SessionClient* session_client);
     [[nodiscard]] bool is_done() const { return at_ == request_.names.size(); }
     // Keys that were looked at so far.
     [[nodiscard]] std::uint64_t examined() const { return examined_; }

@@ -38,12 +38,12 @@ std::uint64_t modified_ms_of(const s3::Reply& reply) {
 
 }  // namespace
 
-ZipStream::ZipStream(Deputy deputy, ZipSelection selection,
+ZipStream::ZipStream(SessionClient session_client, ZipSelection selection,
                      std::atomic<std::uint64_t>* memory_of_node)
-    : deputy_(std::move(deputy)),
+    : session_client_(std::move(session_client)),
       selection_(std::move(selection)),
       memory_of_node_(memory_of_node),
-      key_checked_(deputy_.context()->world->clock.now()) {}
+      key_checked_(session_client_.context()->world->clock.now()) {}
 
 Task<Result<base::Buffer>> ZipStream::next() {
     while (gathered_.size() < kGatheredBytes && large_.empty() && !is_complete_) {
@@ -69,21 +69,21 @@ Task<Outcome<>> ZipStream::advance() {
         auto taken = co_await take_next_object();
         if (taken) co_return count_memory();
         if (taken.error().code.status != 503 || tries == kTriesWhileUnavailable) co_return taken;
-        co_await deputy_.context()->world->clock.sleep(kPauseWhileUnavailable);
+        co_await session_client_.context()->world->clock.sleep(kPauseWhileUnavailable);
     }
 }
 
 Task<Outcome<>> ZipStream::check_key() {
-    const runtime::Time now = deputy_.context()->world->clock.now();
+    const runtime::Time now = session_client_.context()->world->clock.now();
     if (body_ != nullptr && now - key_checked_ < kCheckKeyEvery) co_return Outcome<>{};
     key_checked_ = now;
-    CO_TRY(co_await deputy_.refresh());
+    CO_TRY(co_await session_client_.refresh());
     co_return Outcome<>{};
 }
 
 Task<Outcome<>> ZipStream::take_next_object() {
     if (next_object_ == objects_.size()) {
-        CO_TRY_ASSIGN(objects_, co_await selection_.next(&deputy_));
+        CO_TRY_ASSIGN(objects_, co_await selection_.next(&session_client_));
         next_object_ = 0;
         co_return Outcome<>{};
     }
@@ -102,7 +102,7 @@ Task<Outcome<>> ZipStream::open(ZipObject object) {
         gathered_ += writer_.end(0);
         co_return Outcome<>{};
     }
-    auto file = co_await open_for_saving(&deputy_, selection_.request_for("GET", object));
+    auto file = co_await open_for_saving(&session_client_, selection_.request_for("GET", object));
     Result<base::Buffer> first;
     if (file && file->reply.stream) first = co_await file->reply.stream->next();
     if (!first) file = std::unexpected(s3::from_error(first.error()));
@@ -142,7 +142,7 @@ Outcome<> ZipStream::add_data(base::Buffer piece) {
 void ZipStream::add_ending() {
     if (!missing_.empty()) {
         const std::string text = std::string(kStartOfMissing) + std::exchange(missing_, {});
-        const std::uint64_t now_ms = deputy_.context()->metadata->clocks_now();
+        const std::uint64_t now_ms = session_client_.context()->metadata->clocks_now();
         gathered_ += writer_.begin({names_.of_file(kNameOfMissing), text.size(), now_ms});
         gathered_ += text;
         gathered_ += writer_.end(crypto::crc32(0, base::as_bytes(text)));

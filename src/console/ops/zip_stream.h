@@ -27,7 +27,8 @@ inline constexpr std::uint64_t kMostZipMemoryOfNode = 4 * kMostZipMemory;
 class ZipStream final : public objects::BodyReader {
   public:
     // `memory_of_node` counts for all streams, and outlives them.
-    ZipStream(Deputy deputy, ZipSelection selection, std::atomic<std::uint64_t>* memory_of_node);
+    ZipStream(SessionClient session_client, ZipSelection selection,
+              std::atomic<std::uint64_t>* memory_of_node);
     ZipStream(const ZipStream&) = delete;
     ZipStream& operator=(const ZipStream&) = delete;
     ~ZipStream() override { *memory_of_node_ -= memory_; }
@@ -43,7 +44,7 @@ class ZipStream final : public objects::BodyReader {
     void add_ending();
     iam::Outcome<> count_memory();
 
-    Deputy deputy_;
+    SessionClient session_client_;
     ZipSelection selection_;
     std::atomic<std::uint64_t>* memory_of_node_;
     std::uint64_t memory_ = 0;

@@ -4,11 +4,11 @@
 #include <ranges>
 #include <utility>
 
-#include "base/summed.h"
+#include "base/file_checksum.h"
+#include "disks/mirror/file_scope.h"
 #include "disks/mirror/log_merge.h"
-#include "disks/mirror/reach.h"
 #include "wal/format.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::disks {
 
@@ -21,7 +21,7 @@ struct LogWorth {
     std::uint64_t end = 0;
     bool has_trailer = false;
     std::uint64_t size = 0;
-    std::uint64_t receipt = 0;
+    std::uint64_t sync_mark = 0;
     bool has_end_mark = false;
     auto operator<=>(const LogWorth&) const = default;
 };
@@ -39,18 +39,19 @@ LogWorth worth_of(base::Bytes file, std::uint64_t seed) {
         }
         worth.end += group->padded();
     }
-    worth.receipt = wal::parse_receipt(file.last(base::kBlock), seed, file.size() - base::kBlock);
+    worth.sync_mark =
+        wal::parse_sync_mark(file.last(base::kBlock), seed, file.size() - base::kBlock);
     worth.has_end_mark = file.back() != std::byte{0};
     return worth;
 }
 
-Task<SeatPtr> best_log_file(Seats mirrors, std::string path) {
-    SeatPtr best = mirrors.front();
+Task<AttachedDiskPtr> best_log_file(AttachedDisks mirrors, std::string path) {
+    AttachedDiskPtr best = mirrors.front();
     LogWorth most;
     std::optional<wal::FileHeader> known;
-    for (const SeatPtr& seat : mirrors) {
+    for (const AttachedDiskPtr& attached_disk : mirrors) {
         const auto content =
-            co_await wal::read_file_patiently(seat->disk(), path, kMostLogFileBytes);
+            co_await wal::read_file_with_retries(attached_disk->disk(), path, kMostLogFileBytes);
         if (!content || content->size() < base::kBlock) continue;
         const base::Bytes bytes = base::as_bytes(*content);
         const auto header = wal::decode_file_header(bytes.first(base::kBlock));
@@ -59,40 +60,44 @@ Task<SeatPtr> best_log_file(Seats mirrors, std::string path) {
         const LogWorth worth = worth_of(bytes, header->seed());
         if (worth <= most) continue;
         most = worth;
-        best = seat;
+        best = attached_disk;
     }
     co_return best;
 }
 
-Task<SeatPtr> best_small_file(Seats mirrors, std::string path, Tally tally) {
-    const auto expected = tally.sums.find(sum_of(path));
-    SeatPtr readable;
-    for (const SeatPtr& seat : mirrors) {
+Task<AttachedDiskPtr> best_small_file(AttachedDisks mirrors, std::string path,
+                                      MirrorState mirror_state) {
+    const auto expected = mirror_state.sums.find(sum_of(path));
+    AttachedDiskPtr readable;
+    for (const AttachedDiskPtr& attached_disk : mirrors) {
         const auto content =
-            co_await wal::read_file_patiently(seat->disk(), path, kMostSmallFileBytes);
+            co_await wal::read_file_with_retries(attached_disk->disk(), path, kMostSmallFileBytes);
         if (!content) continue;
-        if (!readable) readable = seat;
+        if (!readable) readable = attached_disk;
         const std::uint64_t sum = sum_of(*content);
-        const bool is_first = seat == mirrors.front();
+        const bool is_first = attached_disk == mirrors.front();
         // The first one may be in the middle of a rename. The others may be out of date.
-        if (is_first && std::ranges::contains(std::views::values(tally.sums), sum)) co_return seat;
-        const bool is_known = expected != tally.sums.end();
-        if (is_known && sum == expected->second) co_return seat;
-        if ((is_first || !is_known) && base::without_sum(*content)) co_return seat;
+        if (is_first && std::ranges::contains(std::views::values(mirror_state.sums), sum))
+            co_return attached_disk;
+        const bool is_known = expected != mirror_state.sums.end();
+        if (is_known && sum == expected->second) co_return attached_disk;
+        if ((is_first || !is_known) && base::verify_and_strip_checksum(*content))
+            co_return attached_disk;
     }
-    co_return (readable && is_kept_for_people(path)) ? readable : mirrors.front();
+    co_return (readable && is_set_aside(path)) ? readable : mirrors.front();
 }
 
 }  // namespace
 
-bool is_tallied(std::string_view path) {
-    return reach_of(path) == Reach::kAll || parent_of(path) == "meta";
+bool has_recorded_checksum(std::string_view path) {
+    return scope_of(path) == FileScope::kAll || parent_of(path) == "meta";
 }
 
-Task<SeatPtr> best_copy(Seats mirrors, std::string path, Tally tally, CheckpointCheck is_whole) {
+Task<AttachedDiskPtr> best_copy(AttachedDisks mirrors, std::string path, MirrorState mirror_state,
+                                CheckpointCheck is_whole) {
     if (is_log_file(path)) co_return co_await best_log_file(mirrors, path);
     if (!is_of_checkpoint(path))
-        co_return co_await best_small_file(mirrors, path, std::move(tally));
+        co_return co_await best_small_file(mirrors, path, std::move(mirror_state));
     for (std::size_t i = 0; is_whole && i < mirrors.size(); ++i) {
         const bool is_good = co_await is_whole(mirrors[i]->disk(), path);
         if (is_good) co_return mirrors[i];

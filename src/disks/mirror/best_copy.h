@@ -1,14 +1,14 @@
 // Chooses the authoritative copy of a metadata file when the node's mirror disks differ, as after a
 // power cut, bit rot, or the rollback of one disk. Log files are ranked by how many intact groups
 // (batches of records) they hold, checkpoints are verified by a callback, and small files are
-// compared with the checksums in the `Tally`. `Resync` then repairs the other copies. It only
+// compared with the checksums in the `MirrorState`. `Resync` then repairs the other copies. It only
 // reads, and runs on the control loop.
 #pragma once
 
 #include <functional>
 
+#include "disks/mirror/attached_disk.h"
 #include "disks/mirror/label_file.h"
-#include "disks/mirror/seat.h"
 
 namespace hamster::disks {
 
@@ -26,12 +26,12 @@ inline bool is_copied_table(std::string_view path) {
 inline bool is_of_checkpoint(std::string_view path) {
     return is_checkpoint(path) || is_copied_table(path);
 }
-// Whether the `Tally` holds a checksum of this file.
-bool is_tallied(std::string_view path);
+// Whether the `MirrorState` holds a checksum of this file.
+bool has_recorded_checksum(std::string_view path);
 
-// Returns the first of `mirrors`, to which `tally` belongs, unless another one has a provably
-// better copy.
-runtime::Task<SeatPtr> best_copy(Seats mirrors, std::string path, Tally tally,
-                                 CheckpointCheck is_whole);
+// Returns the first of `mirrors`, to which `mirror_state` belongs, unless another one has a
+// provably better copy.
+runtime::Task<AttachedDiskPtr> best_copy(AttachedDisks mirrors, std::string path,
+                                         MirrorState mirror_state, CheckpointCheck is_whole);
 
 }  // namespace hamster::disks

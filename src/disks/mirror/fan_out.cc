@@ -9,54 +9,58 @@ namespace hamster::disks {
 
 using runtime::Task;
 
-Task<Result<void>> FanOut::run_on(SeatPtr seat, const Step* step, bool makes_room) {
-    auto done = co_await (*step)(seat);
+Task<Result<void>> FanOut::run_on(AttachedDiskPtr attached_disk, const Step* step,
+                                  bool makes_room) {
+    auto done = co_await (*step)(attached_disk);
     if (done || done.error().code != Code::kNoSpace || !makes_room) co_return done;
-    const bool has_room = co_await ledger_->make_room(seat);
-    if (has_room) done = co_await (*step)(seat);
+    const bool has_room = co_await quorum_->make_room(attached_disk);
+    if (has_room) done = co_await (*step)(attached_disk);
     co_return done;
 }
 
 Task<Result<void>> FanOut::run(Role role, Step step, std::optional<Code> shared) {
-    if (const auto& failure = ledger_->failure()) co_return std::unexpected(*failure);
+    if (const auto& failure = quorum_->failure()) co_return std::unexpected(*failure);
     is_active_ = true;
-    const Seats seats = ledger_->seats(role);
-    if (!ledger_->has_labels() && !seats.empty()) co_return co_await step(seats.front());
+    const AttachedDisks attached_disks = quorum_->attached_disks(role);
+    if (!quorum_->has_labels() && !attached_disks.empty())
+        co_return co_await step(attached_disks.front());
     std::vector<Task<Result<void>>> tasks;
-    tasks.reserve(seats.size());
-    for (const SeatPtr& seat : seats)
-        tasks.push_back(run_on(seat, &step, shared != Code::kNoSpace));
+    tasks.reserve(attached_disks.size());
+    for (const AttachedDiskPtr& attached_disk : attached_disks)
+        tasks.push_back(run_on(attached_disk, &step, shared != Code::kNoSpace));
     const auto results = co_await runtime::when_all(std::move(tasks));
 
     // Of the mirrors: a success is better than a refusal, and that is better than a failure.
     const auto has_failed = [](const Result<void>& r) { return !r && r.error().code == Code::kIo; };
     Result<void> outcome = fail(Code::kIo, "no disk with a current copy of the metadata works");
-    for (std::size_t i = 0; i < seats.size(); ++i) {
-        if (seats[i]->role != Role::kMirror || !seats[i]->works()) continue;
+    for (std::size_t i = 0; i < attached_disks.size(); ++i) {
+        if (attached_disks[i]->role != Role::kMirror || !attached_disks[i]->works()) continue;
         if (results[i] || has_failed(outcome)) outcome = results[i];
     }
-    if (has_failed(outcome)) co_return ledger_->give_up(outcome.error().context);
+    if (has_failed(outcome)) co_return quorum_->give_up(outcome.error().context);
     Result<void> answer = outcome;
-    for (std::size_t i = 0; i < seats.size(); ++i) {
+    for (std::size_t i = 0; i < attached_disks.size(); ++i) {
         const Result<void>& result = results[i];
         if (!result && result.error().code == shared) {
             answer = result;
         } else if (has_failed(result) || result.has_value() != outcome.has_value()) {
-            ledger_->demote(seats[i], result ? outcome.error() : result.error());
+            quorum_->demote(attached_disks[i], result ? outcome.error() : result.error());
         }
     }
-    CO_TRY(co_await ledger_->settle());
+    CO_TRY(co_await quorum_->settle());
     co_return answer;
 }
 
 Task<Result<void>> FanOut::count() {
-    if (!ledger_->has_labels()) co_return Result<void>{};
+    if (!quorum_->has_labels()) co_return Result<void>{};
     co_await one_count_.acquire(1);
-    Tally next = tally_;
+    MirrorState next = mirror_state_;
     ++next.count;
-    Step step = [&next](const SeatPtr& seat) { return write_tally(seat->label.get(), next); };
+    Step step = [&next](const AttachedDiskPtr& attached_disk) {
+        return write_mirror_state(attached_disk->label.get(), next);
+    };
     auto done = co_await run(Role::kMirror, std::move(step));
-    if (done) tally_.count = next.count;
+    if (done) mirror_state_.count = next.count;
     one_count_.release(1);
     // All mirrors are full, on copy-on-write file systems. They are still equal, and deletions must
     // remain possible.
@@ -88,36 +92,37 @@ void FanOut::note_open(const std::shared_ptr<OpenCopies>& file) {
 void FanOut::note_write(const std::string& path, std::uint64_t offset,
                         const std::vector<base::Bytes>& pieces) {
     // As runtime::write_file() does it.
-    if (offset == 0 && pieces.size() == 1 && is_tallied(path)) {
-        tally_.sums[sum_of(path)] = sum_of(base::as_text(pieces.front()));
+    if (offset == 0 && pieces.size() == 1 && has_recorded_checksum(path)) {
+        mirror_state_.sums[sum_of(path)] = sum_of(base::as_text(pieces.front()));
         const std::string_view target = std::string_view(path).substr(0, path.rfind(".tmp"));
         if (std::ranges::contains(kEssentialFiles, target))
             essentials_[path] = base::as_text(pieces.front());
     }
-    if (!ledger_->has_labels()) return;
+    if (!quorum_->has_labels()) return;
     std::uint64_t end = offset;
     for (const base::Bytes piece : pieces) end += piece.size();
-    for (const SeatPtr& seat : ledger_->seats()) {
-        const auto file = seat->copied.find(path);
-        if (file == seat->copied.end()) continue;
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks()) {
+        const auto file = attached_disk->copied.find(path);
+        if (file == attached_disk->copied.end()) continue;
         for (std::uint64_t chunk = offset / kChunkBytes; chunk * kChunkBytes < end; ++chunk) {
             file->second.insert(chunk);
         }
     }
 }
 
-void FanOut::note_reshaped(const std::string& path) {
-    for (const SeatPtr& seat : ledger_->seats()) {
-        std::erase_if(seat->copied,
+void FanOut::note_size_changed(const std::string& path) {
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks()) {
+        std::erase_if(attached_disk->copied,
                       [&path](const auto& file) { return is_within(file.first, path); });
     }
 }
 
 void FanOut::note_removed(const std::string& path) {
     essentials_.erase(path);
-    note_reshaped(path);
+    note_size_changed(path);
     // A power cut can bring the old content back, which must not be taken for corruption.
-    if (auto old = tally_.sums.extract(sum_of(path))) tally_.sums[~old.key()] = old.mapped();
+    if (auto old = mirror_state_.sums.extract(sum_of(path)))
+        mirror_state_.sums[~old.key()] = old.mapped();
     for (const auto& file : open_files()) {
         if (file->path == path) file->path.clear();
     }
@@ -125,25 +130,26 @@ void FanOut::note_removed(const std::string& path) {
 
 void FanOut::note_renamed(const std::string& from, const std::string& to) {
     note_removed(to);
-    note_reshaped(from);
+    note_size_changed(from);
     auto essential = essentials_.extract(from);
     if (essential && std::ranges::contains(kEssentialFiles, to))
         essentials_[to] = std::move(essential.mapped());
-    if (auto moved = tally_.sums.extract(sum_of(from))) tally_.sums[sum_of(to)] = moved.mapped();
+    if (auto moved = mirror_state_.sums.extract(sum_of(from)))
+        mirror_state_.sums[sum_of(to)] = moved.mapped();
     for (const auto& file : open_files()) {
         if (is_within(file->path, from)) file->path.replace(0, from.size(), to);
     }
 }
 
-Task<Result<void>> FanOut::open_on(SeatPtr seat, Role role) {
+Task<Result<void>> FanOut::open_on(AttachedDiskPtr attached_disk, Role role) {
     using Mode = runtime::Disk::Mode;
     close_stale();
     for (const auto& file : open_files()) {
         if (file->role != role || file->path.empty()) continue;
         CO_TRY_ASSIGN(auto opened,
-                      co_await seat->disk()->open(
+                      co_await attached_disk->disk()->open(
                           file->path, file->is_writable ? Mode::kReadWrite : Mode::kRead));
-        file->copies[seat->number] = {seat, std::move(opened)};
+        file->copies[attached_disk->number] = {attached_disk, std::move(opened)};
     }
     co_return Result<void>{};
 }
@@ -151,8 +157,9 @@ Task<Result<void>> FanOut::open_on(SeatPtr seat, Role role) {
 void FanOut::close_stale() {
     for (const auto& file : open_files()) {
         std::erase_if(file->copies, [&file](const auto& copy) {
-            const Seat& seat = *copy.second.seat;
-            return !seat.works() || (seat.role < file->role && seat.copied.empty());
+            const AttachedDisk& attached_disk = *copy.second.attached_disk;
+            return !attached_disk.works() ||
+                   (attached_disk.role < file->role && attached_disk.copied.empty());
         });
     }
 }

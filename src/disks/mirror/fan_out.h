@@ -9,16 +9,16 @@
 #include <functional>
 #include <list>
 
+#include "disks/mirror/disk_quorum.h"
+#include "disks/mirror/file_scope.h"
 #include "disks/mirror/label_file.h"
-#include "disks/mirror/ledger.h"
-#include "disks/mirror/reach.h"
 
 namespace hamster::disks {
 
 // A file that is open on several disks.
 struct OpenCopies {
     struct Copy {
-        SeatPtr seat;
+        AttachedDiskPtr attached_disk;
         std::shared_ptr<runtime::File> file;
     };
     std::string path;           // empty: the file was removed or replaced
@@ -29,24 +29,24 @@ struct OpenCopies {
 
 class FanOut {
   public:
-    using Step = std::function<runtime::Task<Result<void>>(SeatPtr)>;
+    using Step = std::function<runtime::Task<Result<void>>(AttachedDiskPtr)>;
 
-    explicit FanOut(Ledger* ledger) : ledger_(ledger) {}
+    explicit FanOut(DiskQuorum* quorum) : quorum_(quorum) {}
 
     // A shared lock: every change runs between enter() and leave(). pause() takes the lock
-    // exclusively until go_on(), and all mirrors are equal in that time.
+    // exclusively until resume(), and all mirrors are equal in that time.
     runtime::Task<void> enter() { return turns_.acquire(1); }
     void leave() { turns_.release(1); }
     runtime::Task<void> pause() { return turns_.acquire(kAllTurns); }
-    void go_on() { turns_.release(kAllTurns); }
+    void resume() { turns_.release(kAllTurns); }
 
     // Runs `step` on all disks with at least this role, and succeeds if it succeeds on one mirror.
     // The disks on which it fails lose their role, which is durable in the set record before this
     // returns. The exception is the error code `shared`: it fails the change, and demotes no disk.
     runtime::Task<Result<void>> run(Role role, Step step, std::optional<Code> shared = {});
-    // Increments Tally::count, and writes the `Tally` to all mirrors.
+    // Increments MirrorState::count, and writes the `MirrorState` to all mirrors.
     runtime::Task<Result<void>> count();
-    Tally& tally() { return tally_; }
+    MirrorState& mirror_state() { return mirror_state_; }
     // The content of kEssentialFiles by path, as last written. The scrub restores them from here,
     // so that it needs no second disk.
     std::map<std::string, std::string>& essentials() { return essentials_; }
@@ -55,29 +55,30 @@ class FanOut {
     // Whether run() was called since the last call.
     bool take_activity() { return std::exchange(is_active_, false); }
 
-    // These report a completed operation. They update the open files, the `Tally`, and the dirty
-    // chunks of disks that are being resynchronized.
+    // These report a completed operation. They update the open files, the `MirrorState`, and the
+    // dirty chunks of disks that are being resynchronized.
     void note_open(const std::shared_ptr<OpenCopies>& file);
     void note_write(const std::string& path, std::uint64_t offset,
                     const std::vector<base::Bytes>& pieces);
-    void note_reshaped(const std::string& path);
+    void note_size_changed(const std::string& path);
     void note_removed(const std::string& path);
     void note_renamed(const std::string& from, const std::string& to);
 
     // Opens the currently open files on a disk that gets this role. Only while paused.
-    runtime::Task<Result<void>> open_on(SeatPtr seat, Role role);
+    runtime::Task<Result<void>> open_on(AttachedDiskPtr attached_disk, Role role);
     // Closes the copies on disks that have failed or lost their role.
     void close_stale();
 
   private:
     static constexpr std::size_t kAllTurns = 1 << 20;
-    runtime::Task<Result<void>> run_on(SeatPtr seat, const Step* step, bool makes_room);
+    runtime::Task<Result<void>> run_on(AttachedDiskPtr attached_disk, const Step* step,
+                                       bool makes_room);
     std::vector<std::shared_ptr<OpenCopies>> open_files();
 
-    Ledger* ledger_;
+    DiskQuorum* quorum_;
     runtime::Semaphore turns_{kAllTurns};
     runtime::Semaphore one_count_{1};
-    Tally tally_;
+    MirrorState mirror_state_;
     std::map<std::string, std::string> essentials_;
     bool is_active_ = false;
     std::list<std::weak_ptr<OpenCopies>> files_;

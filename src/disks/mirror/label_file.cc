@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "base/summed.h"
+#include "base/file_checksum.h"
 #include "disks/disk_set.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::disks {
 
@@ -14,20 +14,20 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::uint64_t kLabelsAt = 2 * base::kBlock;  // after the two `Tally` blocks
+constexpr std::uint64_t kLabelsAt = 2 * base::kBlock;  // after the two `MirrorState` blocks
 constexpr std::size_t kLabelRoom = 16 * base::kBlock;  // of each of the two copies
 constexpr char kLabelVersion = 1;
 constexpr std::size_t kMostSums = 250;  // they fit a block
 
 std::string framed(std::string_view content) {
     std::string out;
-    base::put_be64(out, base::kSumOfFileBytes + 1 + content.size());
-    return out + base::with_sum(kLabelVersion + std::string(content));
+    base::put_be64(out, base::kFileChecksumBytes + 1 + content.size());
+    return out + base::with_checksum(kLabelVersion + std::string(content));
 }
 
 Result<std::string> unframed(std::string_view bytes) {
-    const auto content =
-        base::without_sum(bytes.size() < 8 ? "" : bytes.substr(8, base::get_be64(bytes.data())));
+    const auto content = base::verify_and_strip_checksum(
+        bytes.size() < 8 ? "" : bytes.substr(8, base::get_be64(bytes.data())));
     if (!content || content->empty()) return fail(Code::kCorrupt, "its label is damaged");
     if (content->front() != kLabelVersion) {
         return fail(Code::kUnsupported, "its label needs a later release of hamster");
@@ -46,11 +46,12 @@ Task<Result<void>> write_blocks(runtime::File* file, std::uint64_t offset, std::
 Task<std::string> read_frame(runtime::File* file, std::uint64_t offset, std::size_t room) {
     std::string bytes(base::kBlock, '\0');
     auto read =
-        co_await wal::read_patiently(file, offset, std::as_writable_bytes(std::span(bytes)));
+        co_await wal::read_with_retries(file, offset, std::as_writable_bytes(std::span(bytes)));
     const std::size_t size = 8 + std::min<std::uint64_t>(base::get_be64(bytes.data()), room - 8);
     if (read && size > bytes.size()) {
         bytes.resize(size);
-        read = co_await wal::read_patiently(file, offset, std::as_writable_bytes(std::span(bytes)));
+        read =
+            co_await wal::read_with_retries(file, offset, std::as_writable_bytes(std::span(bytes)));
     }
     bytes.resize(read.value_or(0));
     co_return bytes;
@@ -81,10 +82,10 @@ Result<proto::DiskLabel> decode_label(std::string_view bytes) {
     return fail(Code::kCorrupt, "its label makes no sense");
 }
 
-std::string encode_tally(const Tally& tally) {
+std::string encode_mirror_state(const MirrorState& mirror_state) {
     std::string out;
-    base::put_be64(out, tally.count);
-    for (const auto& [path, content] : tally.sums) {
+    base::put_be64(out, mirror_state.count);
+    for (const auto& [path, content] : mirror_state.sums) {
         if (out.size() > 16 * kMostSums) break;
         base::put_be64(out, path);
         base::put_be64(out, content);
@@ -92,15 +93,15 @@ std::string encode_tally(const Tally& tally) {
     return framed(out);
 }
 
-Tally decode_tally(std::string_view bytes) {
+MirrorState decode_mirror_state(std::string_view bytes) {
     const std::string content = unframed(bytes).value_or("");
-    Tally tally;
-    if (content.size() % 16 != 8) return tally;
-    tally.count = base::get_be64(content.data());
+    MirrorState mirror_state;
+    if (content.size() % 16 != 8) return mirror_state;
+    mirror_state.count = base::get_be64(content.data());
     for (std::size_t at = 8; at < content.size(); at += 16) {
-        tally.sums[base::get_be64(&content[at])] = base::get_be64(&content[at + 8]);
+        mirror_state.sums[base::get_be64(&content[at])] = base::get_be64(&content[at + 8]);
     }
-    return tally;
+    return mirror_state;
 }
 
 bool is_later(const proto::SetRecord& a, const proto::SetRecord& b) {
@@ -125,14 +126,15 @@ Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::string path)
 }
 
 Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
-                                                           proto::DiskLabel* label, Tally tally) {
+                                                           proto::DiskLabel* label,
+                                                           MirrorState mirror_state) {
     const std::string temporary = std::string(kLabelFile) + ".tmp";
     auto file = co_await disk->open(temporary, runtime::Disk::Mode::kCreate);
     CO_TRY(file);
     const auto inode = co_await disk->inode(temporary);
     CO_TRY(inode);
     *label->mutable_birth() = birth_of(*inode);
-    std::string block = tally.count == 0 ? "" : encode_tally(tally);
+    std::string block = mirror_state.count == 0 ? "" : encode_mirror_state(mirror_state);
     block.resize(base::kBlock);
     std::string copy = encode_label(*label);
     copy.resize(kLabelRoom);
@@ -141,7 +143,7 @@ Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
 }
 
 Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label) {
-    CO_TRY(co_await prepare_label(disk, &label, Tally()));
+    CO_TRY(co_await prepare_label(disk, &label, MirrorState()));
     auto done = co_await disk->rename(std::string(kLabelFile) + ".tmp", std::string(kLabelFile));
     if (done) done = co_await disk->sync_dir("");
     co_return done;
@@ -165,15 +167,17 @@ Task<Result<void>> write_label(runtime::File* file, proto::DiskLabel label) {
     co_return done;
 }
 
-Task<Tally> read_tally(runtime::File* file) {
+Task<MirrorState> read_mirror_state(runtime::File* file) {
     const std::string even = co_await read_frame(file, 0, base::kBlock);
     const std::string odd = co_await read_frame(file, base::kBlock, base::kBlock);
-    co_return std::ranges::max(decode_tally(even), decode_tally(odd), {}, &Tally::count);
+    co_return std::ranges::max(decode_mirror_state(even), decode_mirror_state(odd), {},
+                               &MirrorState::count);
 }
 
-Task<Result<void>> write_tally(runtime::File* file, Tally tally) {
-    const std::uint64_t offset = tally.count % 2 * base::kBlock;
-    std::string bytes = tally.count == 0 ? std::string(kLabelsAt, '\0') : encode_tally(tally);
+Task<Result<void>> write_mirror_state(runtime::File* file, MirrorState mirror_state) {
+    const std::uint64_t offset = mirror_state.count % 2 * base::kBlock;
+    std::string bytes =
+        mirror_state.count == 0 ? std::string(kLabelsAt, '\0') : encode_mirror_state(mirror_state);
     co_return co_await write_blocks(file, offset, std::move(bytes));
 }
 

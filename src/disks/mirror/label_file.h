@@ -1,6 +1,6 @@
 // Reads and writes disk.label, the superblock of each disk of a node. It holds the disk's identity,
 // a copy of the set record (the list of all disks of the node and their roles) and, on a metadata
-// mirror, the `Tally`. The file is overwritten in place, so a full disk can still take a new
+// mirror, the `MirrorState`. The file is overwritten in place, so a full disk can still take a new
 // record. Each part is stored twice, so a torn write leaves one valid copy. The format is in
 // docs/formats/disk-label.md.
 #pragma once
@@ -21,21 +21,21 @@ inline constexpr std::size_t kMostPathBytes = 512;
 inline constexpr std::size_t kMostDeviceTextBytes = 128;
 
 // Says how current a mirror is, for all files except the Raft log, whose content shows that.
-struct Tally {
+struct MirrorState {
     std::uint64_t count = 0;  // of directory fsyncs; 0: the disk is no mirror
     // Checksums of the small files, since not all of them contain one. The key is sum_of() the
     // path, and the value is sum_of() the content.
     std::map<std::uint64_t, std::uint64_t> sums;
-    bool operator==(const Tally&) const = default;
+    bool operator==(const MirrorState&) const = default;
 };
 std::uint64_t sum_of(std::string_view text);
 
 std::string encode_label(const proto::DiskLabel& label);
 // kCorrupt; kUnsupported if it is of a later release.
 Result<proto::DiskLabel> decode_label(std::string_view bytes);
-std::string encode_tally(const Tally& tally);
-// Returns an empty `Tally` if the bytes are damaged.
-Tally decode_tally(std::string_view bytes);
+std::string encode_mirror_state(const MirrorState& mirror_state);
+// Returns an empty `MirrorState` if the bytes are damaged.
+MirrorState decode_mirror_state(std::string_view bytes);
 
 bool is_later(const proto::SetRecord& a, const proto::SetRecord& b);
 // A file's "birth" is its creation time and inode number. They change when the file is copied,
@@ -46,14 +46,14 @@ runtime::Task<Result<proto::DiskLabel>> read_label(runtime::Disk* disk, std::str
 // Writes disk.label.tmp durably, and sets the birth of `label` to that of this file.
 runtime::Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
                                                                     proto::DiskLabel* label,
-                                                                    Tally tally);
+                                                                    MirrorState mirror_state);
 // Creates the label atomically, replacing any existing one. It sets the birth.
 runtime::Task<Result<void>> create_label(runtime::Disk* disk, proto::DiskLabel label);
 
 // These four take the open file. A label is intact if both of its copies are.
 runtime::Task<bool> is_label_intact(runtime::File* file);
 runtime::Task<Result<void>> write_label(runtime::File* file, proto::DiskLabel label);
-runtime::Task<Tally> read_tally(runtime::File* file);
-runtime::Task<Result<void>> write_tally(runtime::File* file, Tally tally);
+runtime::Task<MirrorState> read_mirror_state(runtime::File* file);
+runtime::Task<Result<void>> write_mirror_state(runtime::File* file, MirrorState mirror_state);
 
 }  // namespace hamster::disks

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "base/summed.h"
-#include "disks/mirror/reach.h"
+#include "base/file_checksum.h"
+#include "disks/mirror/file_scope.h"
 
 namespace hamster::disks::label_test {
 namespace {
@@ -29,10 +29,10 @@ TEST(Label, GoldenBytes) {
     EXPECT_EQ(base::hex_encode(base::as_bytes(encode_label(sample()))),
               "000000000000004a94ba7568f6cc6f9b010a1030313233343536373839616263646566120208051a290a"
               "0173100218072a180a103031323334353637383961626364656610011a022f6130013a01014a0101");
-    const Tally tally{3, {{1, 2}}};
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_tally(tally))),
+    const MirrorState mirror_state{3, {{1, 2}}};
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_mirror_state(mirror_state))),
               "000000000000002113e05ff306cea62101000000000000000300000000000000010000000000000002");
-    EXPECT_EQ(decode_tally(encode_tally(tally) + "rest"), tally);
+    EXPECT_EQ(decode_mirror_state(encode_mirror_state(mirror_state) + "rest"), mirror_state);
 }
 
 TEST(Label, DamageAndLaterVersionsAreRefused) {
@@ -43,31 +43,31 @@ TEST(Label, DamageAndLaterVersionsAreRefused) {
         damaged[i] = static_cast<char>(damaged[i] ^ 1);
         EXPECT_FALSE(decode_label(damaged) || decode_label(bytes.substr(0, i))) << i;
     }
-    const std::string later = bytes.substr(0, 8) + base::with_sum("\2" + bytes.substr(17));
+    const std::string later = bytes.substr(0, 8) + base::with_checksum("\2" + bytes.substr(17));
     EXPECT_EQ(decode_label(later).error().code, Code::kUnsupported);
 }
 
 TEST(Label, ATallyAlwaysFitsABlock) {
-    Tally tally;
-    for (std::uint64_t i = 0; i < 1000; ++i) tally.sums[i] = i;
-    EXPECT_LE(encode_tally(tally).size(), base::kBlock);
+    MirrorState mirror_state;
+    for (std::uint64_t i = 0; i < 1000; ++i) mirror_state.sums[i] = i;
+    EXPECT_LE(encode_mirror_state(mirror_state).size(), base::kBlock);
 }
 
 TEST(ReachOf, OnlyKnownFilesAreMirrored) {
     for (const char* path :
          {"", "shards/index", "cluster.secret.bak", "hamster.env", "meta/lost+found"}) {
-        EXPECT_EQ(reach_of(path), Reach::kOwn) << path;
+        EXPECT_EQ(scope_of(path), FileScope::kOwn) << path;
     }
     for (const char* path :
          {"cluster.secret.other.tmp", "node.key.restored.tmp.part", "spare/ca.crt"}) {
-        EXPECT_EQ(reach_of(path), Reach::kAll) << path;
+        EXPECT_EQ(scope_of(path), FileScope::kAll) << path;
     }
     for (const char* path :
          {"meta/set-aside-1/log", "cluster.witness.tmp", "checkpoints.set-aside-1"}) {
-        EXPECT_EQ(reach_of(path), Reach::kMirrors) << path;
+        EXPECT_EQ(scope_of(path), FileScope::kMirrors) << path;
     }
     for (const char* path : {"meta/store-2/LOG", "meta/damaged-store", "meta/set-aside-1/store"}) {
-        EXPECT_EQ(reach_of(path), Reach::kStore) << path;
+        EXPECT_EQ(scope_of(path), FileScope::kStore) << path;
     }
 }
 

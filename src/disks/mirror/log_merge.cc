@@ -5,7 +5,7 @@
 
 #include "runtime/sync.h"
 #include "wal/format.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::disks {
 
@@ -23,13 +23,13 @@ using BlockVersions = std::vector<std::string>;
 
 class LogMerge {
   public:
-    Task<void> load(Seats mirrors, std::string path);
+    Task<void> load(AttachedDisks mirrors, std::string path);
     Task<std::optional<MergedLog>> run();
 
   private:
     Task<BlockVersions> read_block(std::uint64_t offset);
     Task<bool> merge_header();
-    Task<void> merge_receipt();
+    Task<void> merge_sync_mark();
     Task<void> merge_group(std::uint64_t offset);
     Task<bool> merge_end(std::uint64_t offset);
     bool try_combination(std::uint64_t offset, const std::vector<BlockVersions>& blocks,
@@ -45,13 +45,13 @@ class LogMerge {
     std::vector<std::unique_ptr<runtime::File>> files_;
     MergedLog log_;
     wal::FileHeader header_;
-    std::uint64_t receipt_ = 0;
+    std::uint64_t sync_mark_ = 0;
 };
 
-Task<void> LogMerge::load(Seats mirrors, std::string path) {
+Task<void> LogMerge::load(AttachedDisks mirrors, std::string path) {
     std::uint64_t size = 0;
-    for (const SeatPtr& seat : mirrors) {
-        auto file = co_await seat->disk()->open(path, runtime::Disk::Mode::kRead);
+    for (const AttachedDiskPtr& attached_disk : mirrors) {
+        auto file = co_await attached_disk->disk()->open(path, runtime::Disk::Mode::kRead);
         if (!file) continue;
         size = std::max(size, (*file)->size().value_or(0));
         files_.push_back(std::move(*file));
@@ -75,8 +75,8 @@ Task<BlockVersions> LogMerge::read_block(std::uint64_t offset) {
     BlockVersions versions;
     for (const auto& file : files_) {
         std::string block(kBlock, '\0');
-        const auto read = co_await wal::read_patiently(file.get(), offset,
-                                                       std::as_writable_bytes(std::span(block)));
+        const auto read = co_await wal::read_with_retries(file.get(), offset,
+                                                          std::as_writable_bytes(std::span(block)));
         if (read == kBlock) versions.push_back(std::move(block));
     }
     co_return versions;
@@ -94,16 +94,16 @@ Task<bool> LogMerge::merge_header() {
     co_return false;
 }
 
-Task<void> LogMerge::merge_receipt() {
+Task<void> LogMerge::merge_sync_mark() {
     const std::uint64_t offset = log_.content.size() - kBlock;
     const BlockVersions versions = co_await read_block(offset);
     const auto rank = [&](const std::string& block) {
-        return std::pair(wal::parse_receipt(base::as_bytes(block), header_.seed(), offset),
+        return std::pair(wal::parse_sync_mark(base::as_bytes(block), header_.seed(), offset),
                          std::ranges::count(block, '\xff'));
     };
     if (versions.empty()) co_return;
     const std::string& best = *std::ranges::max_element(versions, {}, rank);
-    receipt_ = rank(best).first;
+    sync_mark_ = rank(best).first;
     put(offset, best);
 }
 
@@ -173,7 +173,7 @@ Task<bool> LogMerge::merge_end(std::uint64_t offset) {
         put(offset, block);
         co_return true;
     }
-    if (versions.empty() || size < header_.bytes || receipt_ > log_.last_group) co_return false;
+    if (versions.empty() || size < header_.bytes || sync_mark_ > log_.last_group) co_return false;
     for (std::uint64_t at = offset + kBlock; at < size; at += kBlock) {
         if (wal::parse_group_header(from(at), seed, at) || wal::is_trailer(from(at), seed, at))
             co_return false;
@@ -186,7 +186,7 @@ Task<std::optional<MergedLog>> LogMerge::run() {
     if (log_.content.size() < 2 * kBlock) co_return std::nullopt;
     const bool has_header = co_await merge_header();
     if (!has_header) co_return std::nullopt;
-    co_await merge_receipt();
+    co_await merge_sync_mark();
     std::uint64_t offset = kBlock;
     while (offset < log_.content.size()) {
         auto group = group_at(offset);
@@ -207,7 +207,7 @@ Task<std::optional<MergedLog>> LogMerge::run() {
 
 }  // namespace
 
-Task<std::optional<MergedLog>> merge_log_file(Seats mirrors, std::string path) {
+Task<std::optional<MergedLog>> merge_log_file(AttachedDisks mirrors, std::string path) {
     LogMerge merge;
     co_await merge.load(std::move(mirrors), std::move(path));
     co_return co_await merge.run();

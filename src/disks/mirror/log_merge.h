@@ -7,7 +7,7 @@
 
 #include <optional>
 
-#include "disks/mirror/seat.h"
+#include "disks/mirror/attached_disk.h"
 
 namespace hamster::disks {
 
@@ -21,6 +21,6 @@ struct MergedLog {
 
 // The first of `mirrors` is preferred where several copies verify. Nullopt: something that was
 // written is intact in no copy. A torn last group is no damage, because it was never acknowledged.
-runtime::Task<std::optional<MergedLog>> merge_log_file(Seats mirrors, std::string path);
+runtime::Task<std::optional<MergedLog>> merge_log_file(AttachedDisks mirrors, std::string path);
 
 }  // namespace hamster::disks

@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "disks/mirror/log_merge.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::disks {
 
@@ -15,23 +15,23 @@ using runtime::Task;
 namespace {
 
 // If all copies have changed, an operator may have put them there, so the content is not destroyed.
-Task<void> keep_as_damaged(Seats holders, std::string path) {
+Task<void> keep_as_damaged(AttachedDisks holders, std::string path) {
     const auto content =
         co_await runtime::read_file(holders.front()->disk(), path, kMostSmallFileBytes);
     if (!content) co_return;
-    for (const SeatPtr& seat : holders) {
-        (void)co_await replace_content(seat, path + ".damaged", *content);
+    for (const AttachedDiskPtr& attached_disk : holders) {
+        (void)co_await replace_content(attached_disk, path + ".damaged", *content);
     }
 }
 
 }  // namespace
 
-Task<void> MirrorScrub::remember_essentials() {
+Task<void> MirrorScrub::cache_essential_files() {
     co_await fan_->pause();
     for (const std::string_view name : kEssentialFiles) {
         const std::string path(name);
         fan_->essentials().erase(path);
-        const Seats mirrors = ledger_->seats(Role::kMirror);
+        const AttachedDisks mirrors = quorum_->attached_disks(Role::kMirror);
         if (mirrors.empty()) continue;
         // This fails for a symbolic link. A secret that lies elsewhere must stay off this disk.
         const auto inode = co_await mirrors.front()->disk()->inode(path);
@@ -39,20 +39,20 @@ Task<void> MirrorScrub::remember_essentials() {
         auto content =
             co_await runtime::read_file(mirrors.front()->disk(), path, kMostSmallFileBytes);
         if (!content) continue;
-        const auto sum = fan_->tally().sums.find(sum_of(path));
-        if (sum == fan_->tally().sums.end() || sum->second == sum_of(*content))
+        const auto sum = fan_->mirror_state().sums.find(sum_of(path));
+        if (sum == fan_->mirror_state().sums.end() || sum->second == sum_of(*content))
             fan_->essentials()[path] = std::move(*content);
     }
-    fan_->go_on();
+    fan_->resume();
 }
 
 Task<Result<void>> MirrorScrub::drop_caches() {
-    for (const SeatPtr& seat : ledger_->seats(Role::kIdentity)) {
-        for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-            const auto tree = co_await list_tree(seat, reach);
-            if (!tree) co_return fail(tree.error().error, seat->drive->path());
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kIdentity)) {
+        for (const FileScope scope : {FileScope::kAll, FileScope::kMirrors}) {
+            const auto tree = co_await list_tree(attached_disk, scope);
+            if (!tree) co_return fail(tree.error().error, attached_disk->drive->path());
             for (const std::string& path : tree->files) {
-                const auto file = co_await seat->disk()->open(path, Disk::Mode::kRead);
+                const auto file = co_await attached_disk->disk()->open(path, Disk::Mode::kRead);
                 if (file) (void)co_await (*file)->drop_cache();
             }
         }
@@ -61,14 +61,14 @@ Task<Result<void>> MirrorScrub::drop_caches() {
 }
 
 Task<Result<void>> MirrorScrub::scrub_labels(ScrubFindings* found) {
-    const Seats damaged = co_await ledger_->find_damaged_labels();
-    for (const SeatPtr& seat : damaged) {
+    const AttachedDisks damaged = co_await quorum_->find_damaged_labels();
+    for (const AttachedDiskPtr& attached_disk : damaged) {
         LOG_WARN("disks", "{}/{} is damaged, and is written anew. Check the disk",
-                 seat->drive->path(), kLabelFile);
+                 attached_disk->drive->path(), kLabelFile);
         found->repaired.emplace(kLabelFile);
     }
     Result<void> done;
-    if (!damaged.empty()) done = co_await ledger_->change(nullptr);
+    if (!damaged.empty()) done = co_await quorum_->change(nullptr);
     // The two `Tally` blocks are written alternately, so this renews both.
     co_await fan_->enter();
     if (done) done = co_await fan_->count();
@@ -77,33 +77,35 @@ Task<Result<void>> MirrorScrub::scrub_labels(ScrubFindings* found) {
     co_return done;
 }
 
-Task<Seats> MirrorScrub::find_wrong_copies(std::string path) {
-    Seats wrong;
+Task<AttachedDisks> MirrorScrub::find_wrong_copies(std::string path) {
+    AttachedDisks wrong;
     if (!fan_->essentials().contains(path)) co_return wrong;
     const std::string right = fan_->essentials().at(path);
-    for (const SeatPtr& seat : holders_of(*ledger_, path)) {
+    for (const AttachedDiskPtr& attached_disk : holders_of(*quorum_, path)) {
         const auto content =
-            co_await wal::read_file_patiently(seat->disk(), path, kMostSmallFileBytes);
-        if (content != right && seat->works()) wrong.push_back(seat);
+            co_await wal::read_file_with_retries(attached_disk->disk(), path, kMostSmallFileBytes);
+        if (content != right && attached_disk->works()) wrong.push_back(attached_disk);
     }
     co_return wrong;
 }
 
 Task<void> MirrorScrub::scrub_essential(std::string path, ScrubFindings* found) {
-    Seats wrong = co_await find_wrong_copies(path);
+    AttachedDisks wrong = co_await find_wrong_copies(path);
     if (wrong.empty()) co_return;
     // The node may just have replaced the file, so it is compared again while nothing writes.
     co_await fan_->pause();
     wrong = co_await find_wrong_copies(path);
-    if (!wrong.empty() && wrong == holders_of(*ledger_, path))
+    if (!wrong.empty() && wrong == holders_of(*quorum_, path))
         co_await keep_as_damaged(wrong, path);
-    for (const SeatPtr& seat : wrong) {
-        const auto written = co_await replace_content(seat, path, fan_->essentials().at(path));
+    for (const AttachedDiskPtr& attached_disk : wrong) {
+        const auto written =
+            co_await replace_content(attached_disk, path, fan_->essentials().at(path));
         (written ? found->repaired : found->unrepaired).insert(path);
-        LOG_WARN("disks", "{}/{} is damaged or missing: {}. Check the disk", seat->drive->path(),
-                 path, written ? "it is written anew" : written.error().context);
+        LOG_WARN("disks", "{}/{} is damaged or missing: {}. Check the disk",
+                 attached_disk->drive->path(), path,
+                 written ? "it is written anew" : written.error().context);
     }
-    fan_->go_on();
+    fan_->resume();
 }
 
 // The log keeps all its files open, so this also finds one that has vanished. The newest comes
@@ -113,7 +115,7 @@ Task<void> MirrorScrub::verify_log(ScrubFindings* found) {
     std::uint64_t next_group = 0;
     for (const std::string& path : std::views::reverse(paths)) {
         if (!is_log_file(path) || resync_->is_interrupted()) continue;
-        const auto log = co_await merge_log_file(ledger_->seats(Role::kMirror), path);
+        const auto log = co_await merge_log_file(quorum_->attached_disks(Role::kMirror), path);
         const bool is_intact = log && log->last_group + 1 >= next_group;
         next_group = log ? log->first_group : 0;
         if (is_intact) continue;
@@ -122,23 +124,23 @@ Task<void> MirrorScrub::verify_log(ScrubFindings* found) {
             LOG_WARN("disks", "{} has no intact copy. Check the disks", path);
             found->unrepaired.insert(path);
             // The log fails if a file that it drops does not exist.
-            for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-                (void)co_await seat->disk()->open(path, Disk::Mode::kCreate);
+            for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+                (void)co_await attached_disk->disk()->open(path, Disk::Mode::kCreate);
             }
         }
-        fan_->go_on();
+        fan_->resume();
     }
 }
 
 Task<Result<ScrubFindings>> MirrorScrub::run() {
-    if (const auto& failure = ledger_->failure()) co_return std::unexpected(*failure);
+    if (const auto& failure = quorum_->failure()) co_return std::unexpected(*failure);
     ScrubFindings found;
     // A disk that fails here must not keep the others from being repaired.
     const auto listed = co_await drop_caches();
     for (const std::string_view path : kEssentialFiles) {
         co_await scrub_essential(std::string(path), &found);
     }
-    if (ledger_->has_labels()) {
+    if (quorum_->has_labels()) {
         auto done = co_await resync_->scrub(&found);
         if (done) done = co_await scrub_labels(&found);
         CO_TRY(done);

@@ -11,21 +11,21 @@ namespace hamster::disks {
 
 class MirrorScrub {
   public:
-    MirrorScrub(Ledger* ledger, FanOut* fan, Resync* resync)
-        : ledger_(ledger), fan_(fan), resync_(resync) {}
+    MirrorScrub(DiskQuorum* quorum, FanOut* fan, Resync* resync)
+        : quorum_(quorum), fan_(fan), resync_(resync) {}
 
-    // These two implement DiskSet::remember_essentials() and DiskSet::scrub().
-    runtime::Task<void> remember_essentials();
+    // These two implement DiskSet::cache_essential_files() and DiskSet::scrub().
+    runtime::Task<void> cache_essential_files();
     runtime::Task<Result<ScrubFindings>> run();
 
   private:
     runtime::Task<Result<void>> drop_caches();
     runtime::Task<Result<void>> scrub_labels(ScrubFindings* found);
     runtime::Task<void> scrub_essential(std::string path, ScrubFindings* found);
-    runtime::Task<Seats> find_wrong_copies(std::string path);
+    runtime::Task<AttachedDisks> find_wrong_copies(std::string path);
     runtime::Task<void> verify_log(ScrubFindings* found);
 
-    Ledger* ledger_;
+    DiskQuorum* quorum_;
     FanOut* fan_;
     Resync* resync_;
 };

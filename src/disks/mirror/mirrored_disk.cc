@@ -14,19 +14,20 @@ namespace {
 
 // Who has the path. kNone: only one disk.
 Role role_for(std::string_view path) {
-    const Reach reach = reach_of(path);
-    if (reach == Reach::kAll) return Role::kIdentity;
-    return reach == Reach::kMirrors ? Role::kMirror : Role::kNone;
+    const FileScope scope = scope_of(path);
+    if (scope == FileScope::kAll) return Role::kIdentity;
+    return scope == FileScope::kMirrors ? Role::kMirror : Role::kNone;
 }
 
-Task<Result<void>> open_copy(SeatPtr seat, OpenCopies* open, runtime::Disk::Mode mode) {
-    CO_TRY_ASSIGN(auto opened, co_await seat->disk()->open(open->path, mode));
-    open->copies[seat->number] = {seat, std::move(opened)};
+Task<Result<void>> open_copy(AttachedDiskPtr attached_disk, OpenCopies* open,
+                             runtime::Disk::Mode mode) {
+    CO_TRY_ASSIGN(auto opened, co_await attached_disk->disk()->open(open->path, mode));
+    open->copies[attached_disk->number] = {attached_disk, std::move(opened)};
     co_return Result<void>{};
 }
 
-Task<Result<void>> remove_copy(SeatPtr seat, std::string path, bool* was_there) {
-    auto removed = co_await seat->disk()->remove(std::move(path));
+Task<Result<void>> remove_copy(AttachedDiskPtr attached_disk, std::string path, bool* was_there) {
+    auto removed = co_await attached_disk->disk()->remove(std::move(path));
     if (removed) *was_there = true;
     if (!removed && removed.error().code == Code::kNotFound) removed = {};
     co_return removed;
@@ -34,19 +35,21 @@ Task<Result<void>> remove_copy(SeatPtr seat, std::string path, bool* was_there) 
 
 }  // namespace
 
-SeatPtr MirroredDisk::first() const {
-    const Seats mirrors = ledger_->seats(Role::kMirror);
+AttachedDiskPtr MirroredDisk::first() const {
+    const AttachedDisks mirrors = quorum_->attached_disks(Role::kMirror);
     return mirrors.empty() ? store_ : mirrors.front();
 }
 
-SeatPtr MirroredDisk::holder_of(std::string_view path) const {
-    return reach_of(path) == Reach::kStore ? store_ : first();
+AttachedDiskPtr MirroredDisk::holder_of(std::string_view path) const {
+    return scope_of(path) == FileScope::kStore ? store_ : first();
 }
 
 Task<Result<void>> MirroredDisk::confirm_store() {
-    if (ledger_->record().store_key() == store_->key) co_return Result<void>{};
-    Ledger::Change how = [this](proto::SetRecord* record) { record->set_store_key(store_->key); };
-    co_return co_await ledger_->change(std::move(how));
+    if (quorum_->record().store_key() == store_->key) co_return Result<void>{};
+    DiskQuorum::Change how = [this](proto::SetRecord* record) {
+        record->set_store_key(store_->key);
+    };
+    co_return co_await quorum_->change(std::move(how));
 }
 
 Task<Result<void>> MirroredDisk::change_names(Role role, FanOut::Step step,
@@ -63,8 +66,8 @@ Task<Result<void>> MirroredDisk::change_names(Role role, FanOut::Step step,
 
 Task<Result<void>> MirroredDisk::open_copies(std::shared_ptr<OpenCopies> open, Mode mode) {
     if (open->is_writable) {
-        FanOut::Step step = [&](SeatPtr seat) {
-            return open_copy(std::move(seat), open.get(), mode);
+        FanOut::Step step = [&](AttachedDiskPtr attached_disk) {
+            return open_copy(std::move(attached_disk), open.get(), mode);
         };
         // Too many open files are not the fault of a disk.
         auto done = co_await fan_->run(open->role, std::move(step), Code::kUnavailable);
@@ -72,8 +75,8 @@ Task<Result<void>> MirroredDisk::open_copies(std::shared_ptr<OpenCopies> open, M
         co_return done;
     }
     Result<void> done = fail(Code::kIo, "no disk that works has " + open->path);
-    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-        auto opened = co_await open_copy(seat, open.get(), mode);
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+        auto opened = co_await open_copy(attached_disk, open.get(), mode);
         if (opened || (!done && done.error().code == Code::kIo)) done = opened;
     }
     co_return done;
@@ -97,8 +100,8 @@ Task<Result<void>> MirroredDisk::remove(std::string path) {
     const Role role = role_for(path);
     if (role == Role::kNone) co_return co_await holder_of(path)->disk()->remove(path);
     bool was_there = false;
-    FanOut::Step step = [&](SeatPtr seat) {
-        return remove_copy(std::move(seat), path, &was_there);
+    FanOut::Step step = [&](AttachedDiskPtr attached_disk) {
+        return remove_copy(std::move(attached_disk), path, &was_there);
     };
     auto note = [&] { fan_->note_removed(path); };
     auto done = co_await change_names(role, std::move(step), note);
@@ -109,7 +112,7 @@ Task<Result<void>> MirroredDisk::remove(std::string path) {
 // The directories above it are mirrored, so the store's disk may lack them.
 Task<Result<void>> MirroredDisk::make_store_dir(std::string path) {
     auto done = co_await store_->disk()->make_dir(path);
-    while (done && !path.empty() && ledger_->has_labels()) {
+    while (done && !path.empty() && quorum_->has_labels()) {
         path = parent_of(path);
         done = co_await store_->disk()->sync_dir(path);
     }
@@ -118,12 +121,12 @@ Task<Result<void>> MirroredDisk::make_store_dir(std::string path) {
 
 Task<Result<void>> MirroredDisk::rename(std::string from, std::string to) {
     const Role role = role_for(from);
-    const bool has_labels = ledger_->has_labels();
-    if (has_labels && reach_of(from) != reach_of(to)) {
+    const bool has_labels = quorum_->has_labels();
+    if (has_labels && scope_of(from) != scope_of(to)) {
         co_return fail(Code::kInvalid, from + " and " + to + " lie on different disks");
     }
     Result<void> done;
-    if (has_labels && reach_of(to) == Reach::kStore && may_hold_stores(parent_of(to))) {
+    if (has_labels && scope_of(to) == FileScope::kStore && may_hold_stores(parent_of(to))) {
         done = co_await make_store_dir(parent_of(to));
         if (done) done = co_await store_->disk()->rename(from, to);
         if (done) done = co_await store_->disk()->sync_dir(parent_of(to));
@@ -134,19 +137,23 @@ Task<Result<void>> MirroredDisk::rename(std::string from, std::string to) {
     // A store that was made here comes into use, or the one at the old place loses its log.
     if (to == "meta/current" || from == "meta/log") done = co_await confirm_store();
     CO_TRY(done);
-    FanOut::Step step = [&](const SeatPtr& seat) { return seat->disk()->rename(from, to); };
+    FanOut::Step step = [&](const AttachedDiskPtr& attached_disk) {
+        return attached_disk->disk()->rename(from, to);
+    };
     auto note = [&] { fan_->note_renamed(from, to); };
     co_return co_await change_names(role, std::move(step), note);
 }
 
 Task<Result<void>> MirroredDisk::make_dir(std::string path) {
-    if (reach_of(path) == Reach::kStore) {
+    if (scope_of(path) == FileScope::kStore) {
         CO_TRY(co_await make_store_dir(path));
-        while (reach_of(path) == Reach::kStore) path = parent_of(path);
+        while (scope_of(path) == FileScope::kStore) path = parent_of(path);
     }
     const Role role = role_for(path);
     if (role == Role::kNone) co_return co_await first()->disk()->make_dir(path);
-    FanOut::Step step = [&](const SeatPtr& seat) { return seat->disk()->make_dir(path); };
+    FanOut::Step step = [&](const AttachedDiskPtr& attached_disk) {
+        return attached_disk->disk()->make_dir(path);
+    };
     co_return co_await change_names(role, std::move(step), nullptr);
 }
 
@@ -156,7 +163,9 @@ Task<Result<void>> MirroredDisk::sync_dir(std::string path) {
     if (path.empty()) role = changes > identity_synced_ ? Role::kIdentity : Role::kMirror;
     if (role == Role::kNone) co_return co_await holder_of(path)->disk()->sync_dir(path);
     co_await fan_->enter();
-    FanOut::Step step = [&](const SeatPtr& seat) { return seat->disk()->sync_dir(path); };
+    FanOut::Step step = [&](const AttachedDiskPtr& attached_disk) {
+        return attached_disk->disk()->sync_dir(path);
+    };
     auto done = co_await fan_->run(role, std::move(step), Code::kUnavailable);
     if (done) done = co_await fan_->count();
     if (done && path.empty()) identity_synced_ = std::max(identity_synced_, changes);
@@ -165,19 +174,19 @@ Task<Result<void>> MirroredDisk::sync_dir(std::string path) {
 }
 
 Task<Result<std::vector<std::string>>> MirroredDisk::list(std::string path) {
-    if (!ledger_->has_labels() || (!path.empty() && role_for(path) == Role::kNone)) {
+    if (!quorum_->has_labels() || (!path.empty() && role_for(path) == Role::kNone)) {
         co_return co_await holder_of(path)->disk()->list(path);
     }
     Result<std::vector<std::string>> names = fail(Code::kIo, "no disk with the metadata works");
-    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-        auto listed = co_await seat->disk()->list(path);
-        if (seat->role != Role::kMirror) continue;
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+        auto listed = co_await attached_disk->disk()->list(path);
+        if (attached_disk->role != Role::kMirror) continue;
         if (listed || names.error().code == Code::kIo) names = std::move(listed);
         if (names) break;
     }
     CO_TRY(names);
     const auto is_store = [&path](const std::string& name) {
-        return reach_of(path_in(path, name)) == Reach::kStore;
+        return scope_of(path_in(path, name)) == FileScope::kStore;
     };
     std::erase_if(*names,
                   [&](const auto& name) { return is_store(name) || name.starts_with(kLabelFile); });
@@ -191,9 +200,9 @@ Task<Result<std::vector<std::string>>> MirroredDisk::list(std::string path) {
 
 Task<Result<runtime::Inode>> MirroredDisk::inode(std::string path) {
     auto found = co_await holder_of(path)->disk()->inode(path);
-    if (!ledger_->has_labels() || !path.starts_with(kBirthOfNode)) co_return found;
+    if (!quorum_->has_labels() || !path.starts_with(kBirthOfNode)) co_return found;
     if (!found && found.error().code == Code::kNotFound) co_return found;
-    const proto::FileBirth& birth = ledger_->record().birth();
+    const proto::FileBirth& birth = quorum_->record().birth();
     runtime::Inode of_all;
     of_all.born_ns = birth.born_ns();
     of_all.number = birth.number();
@@ -208,9 +217,9 @@ Task<Result<void>> MirroredDisk::set_tag(std::string path, std::string tag) {
 
 Result<runtime::DiskSpace> MirroredDisk::space() {
     auto least = store_->disk()->space();
-    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-        if (seat == store_) continue;
-        const auto its = seat->disk()->space();
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+        if (attached_disk == store_) continue;
+        const auto its = attached_disk->disk()->space();
         if (!its) continue;
         if (!least) least = its;
         least->free_bytes = std::min(least->free_bytes, its->free_bytes);
@@ -220,8 +229,8 @@ Result<runtime::DiskSpace> MirroredDisk::space() {
 }
 
 Task<Result<void>> MirroredDisk::settle_space() {
-    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-        if (seat != store_) (void)co_await seat->disk()->settle_space();
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+        if (attached_disk != store_) (void)co_await attached_disk->disk()->settle_space();
     }
     co_return co_await store_->disk()->settle_space();
 }

@@ -1,8 +1,8 @@
 // Presents the disks of a node as one data directory, like a RAID 1 at the level of files. The code
-// above it uses the ordinary runtime::Disk interface. reach.h decides by the path whether a file is
-// written to all disks, to the metadata mirrors, or only to the location of the metadata store. A
-// replicated write succeeds as long as one mirror takes it (see `FanOut`). It must be used on the
-// control loop.
+// above it uses the ordinary runtime::Disk interface. file_scope.h decides by the path whether a
+// file is written to all disks, to the metadata mirrors, or only to the location of the metadata
+// store. A replicated write succeeds as long as one mirror takes it (see `FanOut`). It must be used
+// on the control loop.
 #pragma once
 
 #include "disks/mirror/fan_out.h"
@@ -15,12 +15,12 @@ inline constexpr std::string_view kBirthOfNode = "disk.birth";
 
 class MirroredDisk final : public runtime::Disk {
   public:
-    MirroredDisk(Ledger* ledger, FanOut* fan) : ledger_(ledger), fan_(fan) {}
+    MirroredDisk(DiskQuorum* quorum, FanOut* fan) : quorum_(quorum), fan_(fan) {}
 
     // Sets the location of the metadata store. Call it before the first use, and later only while
     // the store is closed.
-    void place_store(SeatPtr seat) { store_ = std::move(seat); }
-    [[nodiscard]] const SeatPtr& store() const { return store_; }
+    void place_store(AttachedDiskPtr attached_disk) { store_ = std::move(attached_disk); }
+    [[nodiscard]] const AttachedDiskPtr& store() const { return store_; }
     // Commits the new location to the set record. Until then the record names the old one, because
     // if the store cannot be rebuilt, the node depends on the return of that disk.
     runtime::Task<Result<void>> confirm_store();
@@ -48,8 +48,8 @@ class MirroredDisk final : public runtime::Disk {
     }
 
   private:
-    [[nodiscard]] SeatPtr first() const;
-    [[nodiscard]] SeatPtr holder_of(std::string_view path) const;
+    [[nodiscard]] AttachedDiskPtr first() const;
+    [[nodiscard]] AttachedDiskPtr holder_of(std::string_view path) const;
     // Runs one directory change at a time, so that all disks see them in the same order. `note` is
     // called on success.
     runtime::Task<Result<void>> change_names(Role role, FanOut::Step step,
@@ -57,9 +57,9 @@ class MirroredDisk final : public runtime::Disk {
     runtime::Task<Result<void>> open_copies(std::shared_ptr<OpenCopies> open, Mode mode);
     runtime::Task<Result<void>> make_store_dir(std::string path);
 
-    Ledger* ledger_;
+    DiskQuorum* quorum_;
     FanOut* fan_;
-    SeatPtr store_;
+    AttachedDiskPtr store_;
     runtime::Semaphore one_name_{1};
     // Count changes of the names that exist on all disks. Only such a change makes an fsync of the
     // top directory wait for all disks.

@@ -16,9 +16,10 @@ std::unexpected<Error> no_copy_open(const OpenCopies& open) {
     return fail(Code::kIo, "no disk that works has " + open.path);
 }
 
-Task<Result<void>> step_on_copy(const OpenCopies* open, SeatPtr seat, const FileStep* step) {
-    const auto copy = open->copies.find(seat->number);
-    if (copy != open->copies.end() && copy->second.seat == seat) {
+Task<Result<void>> step_on_copy(const OpenCopies* open, AttachedDiskPtr attached_disk,
+                                const FileStep* step) {
+    const auto copy = open->copies.find(attached_disk->number);
+    if (copy != open->copies.end() && copy->second.attached_disk == attached_disk) {
         const std::shared_ptr<File> file = copy->second.file;
         co_return co_await (*step)(file.get());
     }
@@ -34,8 +35,8 @@ Task<Result<void>> change_copies(FanOut* fan, std::shared_ptr<OpenCopies> open, 
     // a mirror.
     std::optional<Code> shared;
     if (is_within(open->path, "checkpoints")) shared = Code::kNoSpace;
-    FanOut::Step each = [&](SeatPtr seat) {
-        return step_on_copy(open.get(), std::move(seat), &step);
+    FanOut::Step each = [&](AttachedDiskPtr attached_disk) {
+        return step_on_copy(open.get(), std::move(attached_disk), &step);
     };
     auto done = co_await fan->run(open->role, std::move(each), shared);
     if (note) note(open->path);
@@ -48,9 +49,9 @@ Task<Result<std::size_t>> read_a_copy(std::shared_ptr<OpenCopies> open, std::uin
     std::optional<Error> error;
     const auto copies = open->copies;
     for (const auto& [number, copy] : copies) {
-        if (copy.seat->role != Role::kMirror) continue;
+        if (copy.attached_disk->role != Role::kMirror) continue;
         auto read = co_await copy.file->read(offset, out);
-        if (read && copy.seat->role == Role::kMirror) co_return read;
+        if (read && copy.attached_disk->role == Role::kMirror) co_return read;
         if (!read) error = read.error();
     }
     co_return error ? std::unexpected(*error) : no_copy_open(*open);
@@ -90,7 +91,7 @@ class MirroredFile final : public File {
     Result<std::uint64_t> size() override {
         Result<std::uint64_t> bytes = no_copy_open(*open_);
         for (const auto& [number, copy] : open_->copies) {
-            if (!bytes && copy.seat->role == Role::kMirror) bytes = copy.file->size();
+            if (!bytes && copy.attached_disk->role == Role::kMirror) bytes = copy.file->size();
         }
         return bytes;
     }
@@ -105,8 +106,9 @@ class MirroredFile final : public File {
             });
     }
     Task<Result<void>> reshape(FileStep step) {
-        return change_copies(fan_, open_, std::move(step),
-                             [fan = fan_](const std::string& path) { fan->note_reshaped(path); });
+        return change_copies(fan_, open_, std::move(step), [fan = fan_](const std::string& path) {
+            fan->note_size_changed(path);
+        });
     }
 
     FanOut* fan_;

@@ -60,7 +60,7 @@ TEST(Mirrors, OneThatHangsComesBackOnlyAfterItsLateWrites) {
     scene.volume(2).unhang();
     scene.sim.run_for(1s);
     ASSERT_EQ(scene.run(scene.set->retry(scene.member(2).id)), "");
-    ASSERT_EQ(scene.run(scene.tend()), "");
+    ASSERT_EQ(scene.run(scene.maintain()), "");
     EXPECT_EQ(scene.volume(2).durable_content("cluster.secret"), "2");
     EXPECT_FALSE(scene.volume(2).durable_content("meta/vote"));
     EXPECT_EQ(scene.start(), "");
@@ -133,8 +133,8 @@ enum class Cure : std::uint8_t { kStart, kScrub, kNewMirror };
 
 void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure) {
     UsedScene scene(1, 3);
-    ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("rows"))), "");
-    ASSERT_EQ(scene.run(scene.put("checkpoints", "a-1.sst", base::with_sum("table"))), "");
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_checksum("rows"))), "");
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "a-1.sst", base::with_checksum("table"))), "");
     if (cure != Cure::kStart) scene.sim.run_for(1h);
     const std::uint64_t offset = path.empty() ? base::kBlock + 40 : 0;  // in the last group
     if (path.empty()) path = log_file(scene);
@@ -151,7 +151,7 @@ void harm_and_cure(std::uint32_t number, std::string path, Harm harm, Cure cure)
         ASSERT_EQ(scene.run(scene.set->scrub()), "");
         EXPECT_EQ(scene.mirrors(), "12");
     }
-    ASSERT_EQ(cure == Cure::kStart ? scene.start() : scene.run(scene.tend()), "");
+    ASSERT_EQ(cure == Cure::kStart ? scene.start() : scene.run(scene.maintain()), "");
     for (const Member& one : scene.set->members()) {
         if (!one.is_mirror) continue;
         EXPECT_TRUE(scene.volume(one.number).durable_content(path) == right) << one.number;
@@ -251,7 +251,7 @@ TEST(Mirrors, ASecretThatAllOfThemHaveLostComesFromAnotherDisk) {
         for (const std::uint32_t n : {1U, 2U}) scene.volume(n).remove_file("cluster.secret");
         if (i % 2 == 0) scene.volume(1).die();
         ASSERT_EQ(i < 2 ? scene.start() : scene.run(scene.reopen()), "") << i;
-        ASSERT_EQ(scene.run(scene.tend()), "");
+        ASSERT_EQ(scene.run(scene.maintain()), "");
         for (const std::uint32_t n : {2U, 3U})
             EXPECT_EQ(scene.volume(n).durable_content("cluster.secret"), "1") << i;
     }
@@ -278,12 +278,12 @@ TEST(Mirrors, ASecretThatWasRemovedOrRenamedDoesNotComeBack) {
 
 TEST(Mirrors, ANewOneNeedsOnlyOneWholeCheckpoint) {
     UsedScene scene(1, 3);
-    ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_sum("old"))), "");
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "1.checkpoint", base::with_checksum("old"))), "");
     ASSERT_TRUE(scene.volume(1).make_unreadable("checkpoints/1.checkpoint", 0));
     scene.volume(2).die();
     ASSERT_EQ(scene.run(scene.work()), "");
     EXPECT_EQ(scene.mirrors(), "1");
-    ASSERT_EQ(scene.run(scene.put("checkpoints", "2.checkpoint", base::with_sum("new"))), "");
+    ASSERT_EQ(scene.run(scene.put("checkpoints", "2.checkpoint", base::with_checksum("new"))), "");
     scene.sim.run_for(1min);
     ASSERT_EQ(scene.run(scene.work()), "");
     EXPECT_EQ(scene.mirrors(), "13");
@@ -416,7 +416,7 @@ TEST(StorePlace, OneThatIsNewerThanAllDisksIsGivenUp) {
     ASSERT_EQ(scene.start(), "");
     EXPECT_TRUE(fast.durable_content(kRows));
     const auto image = scene.volume(1).take_image();
-    ASSERT_EQ(scene.run(scene.tend()), "");
+    ASSERT_EQ(scene.run(scene.maintain()), "");
     scene.crash();
     scene.volume(1).set_back(*image);
     ASSERT_EQ(scene.start(), "");
@@ -446,7 +446,7 @@ TEST(StorePlace, OneFromBeforeARecoveryIsGivenUp) {
     ASSERT_EQ(scene.start(), "");
     scene.options.accepts_too_few = false;
     ASSERT_EQ(scene.start(), "");
-    ASSERT_EQ(scene.run(scene.set->forget_staleness()), "");
+    ASSERT_EQ(scene.run(scene.set->clear_stale_flag()), "");
     scene.crash();
 
     // As if it had then run once more on the disk that was given up.

@@ -50,7 +50,7 @@ void tell(const Story& story) {
                 const std::string error = scene.start();
                 if (dead != 0 && story.may_refuse && error.contains("-lost-disks")) continue;
                 ASSERT_EQ(error, "") << dead;
-                ASSERT_EQ(scene.run(at % 2 == 0 ? scene.work() : scene.tend()), "");
+                ASSERT_EQ(scene.run(at % 2 == 0 ? scene.work() : scene.maintain()), "");
             }
         }
         ASSERT_EQ(outcome, "");

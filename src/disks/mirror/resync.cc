@@ -14,68 +14,74 @@ using runtime::Task;
 namespace {
 
 // One increment may have been in flight at a power cut, and another at the start after it.
-constexpr std::uint64_t kMostTallyLag = 2;
+constexpr std::uint64_t kMostMirrorStateLag = 2;
 constexpr std::uint64_t kAlwaysComparedBytes = 256 << 20;  // of a file: seconds
 // Changes are paused when a pass had no more to do than this, or after so many passes.
 constexpr std::uint64_t kShortPassBytes = 4 << 20;
 constexpr int kMostPasses = 8;
 
-Reach reach_for(Role role) { return role == Role::kMirror ? Reach::kMirrors : Reach::kAll; }
+FileScope scope_for(Role role) {
+    return role == Role::kMirror ? FileScope::kMirrors : FileScope::kAll;
+}
 
 bool is_part(const std::string& path) { return path.ends_with(kPartSuffix); }
 
-Task<Blamed<>> make_dirs_on(SeatPtr seat, std::set<std::string> dirs) {
+Task<DiskResult<>> make_dirs_on(AttachedDiskPtr attached_disk, std::set<std::string> dirs) {
     for (const std::string& dir : dirs) {
-        auto made = co_await seat->disk()->make_dir(dir);
-        CO_TRY(blame(seat, made));
+        auto made = co_await attached_disk->disk()->make_dir(dir);
+        CO_TRY(attribute_to(attached_disk, made));
     }
-    co_return Blamed<>{};
+    co_return DiskResult<>{};
 }
 
-Task<Blamed<Standing>> standing_of(SeatPtr seat) {
-    Standing standing;
-    standing.seat = seat;
-    standing.tally = co_await read_tally(seat->label.get());
-    for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-        CO_TRY_ASSIGN(const auto tree, co_await list_tree(seat, reach));
+Task<DiskResult<MirrorProgress>> progress_of(AttachedDiskPtr attached_disk) {
+    MirrorProgress progress;
+    progress.attached_disk = attached_disk;
+    progress.mirror_state = co_await read_mirror_state(attached_disk->label.get());
+    for (const FileScope scope : {FileScope::kAll, FileScope::kMirrors}) {
+        CO_TRY_ASSIGN(const auto tree, co_await list_tree(attached_disk, scope));
         for (const std::string& path : tree.files) {
             if (is_within(path, "meta/log") && is_log_file(path)) {
-                standing.has_log = true;
-                standing.newest_log_file = path;
+                progress.has_log = true;
+                progress.newest_log_file = path;
             }
-            if (!is_part(path) && !path.ends_with(".tmp")) ++standing.files;
+            if (!is_part(path) && !path.ends_with(".tmp")) ++progress.files;
         }
     }
-    co_return standing;
+    co_return progress;
 }
 
-Seats scrubbed_holders_of(const Ledger& ledger, std::string_view path) {
-    Seats seats = holders_of(ledger, path);
-    if (seats.size() > 1 && base::planted(base::Bug::kScrubSkipsMirror)) seats.pop_back();
-    return seats;
+AttachedDisks scrubbed_holders_of(const DiskQuorum& quorum, std::string_view path) {
+    AttachedDisks attached_disks = holders_of(quorum, path);
+    if (attached_disks.size() > 1 && base::planted(base::Bug::kScrubSkipsMirror))
+        attached_disks.pop_back();
+    return attached_disks;
 }
 
-Task<bool> any_has_file(Seats seats, std::string path) {
-    for (const SeatPtr& seat : seats) {
-        const auto file = co_await seat->disk()->open(path, runtime::Disk::Mode::kRead);
+Task<bool> any_has_file(AttachedDisks attached_disks, std::string path) {
+    for (const AttachedDiskPtr& attached_disk : attached_disks) {
+        const auto file = co_await attached_disk->disk()->open(path, runtime::Disk::Mode::kRead);
         if (file) co_return true;
     }
     co_return false;
 }
 
-Seats two_of(SeatPtr a, SeatPtr b) { return {std::move(a), std::move(b)}; }
+AttachedDisks two_of(AttachedDiskPtr a, AttachedDiskPtr b) { return {std::move(a), std::move(b)}; }
 
-// The other disks may be out of date, so a copy counts only if it has the checksum in the `Tally`.
-Task<void> mend_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
-    const auto tree = co_await list_tree(mirror, Reach::kAll);
+// The other disks may be out of date, so a copy counts only if it has the checksum in the
+// `MirrorState`.
+Task<void> repair_identity(AttachedDiskPtr mirror, AttachedDisks disks, MirrorState mirror_state,
+                           const bool* is_over) {
+    const auto tree = co_await list_tree(mirror, FileScope::kAll);
     if (!tree) co_return;
     std::erase(disks, mirror);
     disks.insert(disks.begin(), mirror);
     for (const std::string& path : tree->files) {
-        if (!tally.sums.contains(sum_of(path)) || is_kept_for_people(path)) continue;
-        const SeatPtr best = co_await best_copy(disks, path, tally, CheckpointCheck());
+        if (!mirror_state.sums.contains(sum_of(path)) || is_set_aside(path)) continue;
+        const AttachedDiskPtr best =
+            co_await best_copy(disks, path, mirror_state, CheckpointCheck());
         if (best == mirror) continue;
-        const Copying what{best, mirror, path, is_over};
+        const CopyRequest what{best, mirror, path, is_over};
         const auto copied = co_await replace_copy(what);
         LOG_WARN(
             "disks", "{}/{} is damaged: {}. Check the disk", mirror->drive->path(), path,
@@ -83,66 +89,71 @@ Task<void> mend_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* i
     }
 }
 
-// The files of Reach::kAll on this disk, with their sums. Without those that cannot be read.
-Task<std::map<std::string, std::uint64_t>> identity_sums(SeatPtr seat,
+// The files of FileScope::kAll on this disk, with their sums. Without those that cannot be read.
+Task<std::map<std::string, std::uint64_t>> identity_sums(AttachedDiskPtr attached_disk,
                                                          std::set<std::string> except) {
     std::map<std::string, std::uint64_t> sums;
-    const auto tree = co_await list_tree(seat, Reach::kAll);
+    const auto tree = co_await list_tree(attached_disk, FileScope::kAll);
     if (!tree) co_return sums;
     for (const std::string& path : tree->files) {
         if (except.contains(path) || is_part(path) || path.ends_with(".tmp")) continue;
-        const auto content = co_await runtime::read_file(seat->disk(), path, kMostSmallFileBytes);
+        const auto content =
+            co_await runtime::read_file(attached_disk->disk(), path, kMostSmallFileBytes);
         if (content) sums[path] = sum_of(*content);
     }
     co_return sums;
 }
 
-bool is_as_tallied(const Tally& tally, const std::string& path, std::uint64_t sum) {
-    const auto known = tally.sums.find(sum_of(path));
-    return known != tally.sums.end() && known->second == sum;
+bool matches_recorded_checksum(const MirrorState& mirror_state, const std::string& path,
+                               std::uint64_t sum) {
+    const auto known = mirror_state.sums.find(sum_of(path));
+    return known != mirror_state.sums.end() && known->second == sum;
 }
 
 // A failure must not be ignored: whatever the first mirror lacks is afterwards removed from all
 // disks.
-Task<Blamed<>> restore_identity(SeatPtr mirror, Seats disks, Tally tally, const bool* is_over) {
-    CO_TRY_ASSIGN(auto has, co_await list_tree(mirror, Reach::kAll));
+Task<DiskResult<>> restore_identity(AttachedDiskPtr mirror, AttachedDisks disks,
+                                    MirrorState mirror_state, const bool* is_over) {
+    CO_TRY_ASSIGN(auto has, co_await list_tree(mirror, FileScope::kAll));
     std::erase(disks, mirror);
-    for (const SeatPtr& seat : disks) {
-        const auto others = co_await identity_sums(seat, has.files);
+    for (const AttachedDiskPtr& attached_disk : disks) {
+        const auto others = co_await identity_sums(attached_disk, has.files);
         for (const auto& [path, sum] : others) {
-            if (!is_as_tallied(tally, path, sum)) continue;
-            // The power may have failed between a rename and the write of the `Tally`.
+            if (!matches_recorded_checksum(mirror_state, path, sum)) continue;
+            // The power may have failed between a rename and the write of the `MirrorState`.
             const auto own = co_await identity_sums(mirror, std::set<std::string>());
             const auto is_renamed = [&](const auto& file) {
-                return file.second == sum && !is_as_tallied(tally, file.first, sum);
+                return file.second == sum &&
+                       !matches_recorded_checksum(mirror_state, file.first, sum);
             };
             if (std::ranges::any_of(own, is_renamed)) continue;
             Result<void> made;
             if (path.contains('/')) made = co_await mirror->disk()->make_dir(parent_of(path));
-            CO_TRY(blame(mirror, made));
-            const Copying what{seat, mirror, path, is_over};
+            CO_TRY(attribute_to(mirror, made));
+            const CopyRequest what{attached_disk, mirror, path, is_over};
             auto copied = co_await replace_copy(what);
-            if (!copied && copied.error().seat == seat) continue;
+            if (!copied && copied.error().attached_disk == attached_disk) continue;
             CO_TRY(copied);
             has.files.insert(path);
             LOG_WARN("disks",
                      "{}/{} is missing: it is restored from {}. Unless the node has crashed, check "
                      "the disk",
-                     mirror->drive->path(), path, seat->drive->path());
+                     mirror->drive->path(), path, attached_disk->drive->path());
         }
     }
-    co_return Blamed<>{};
+    co_return DiskResult<>{};
 }
 
 // The log is kept from the oldest checkpoint on, so each of them can make the store.
-Task<bool> is_spare_checkpoint(SeatPtr seat, std::string path, CheckpointCheck is_whole) {
+Task<bool> is_spare_checkpoint(AttachedDiskPtr attached_disk, std::string path,
+                               CheckpointCheck is_whole) {
     if (!is_of_checkpoint(path) || !is_whole) co_return false;
-    const auto names = co_await seat->disk()->list("checkpoints");
+    const auto names = co_await attached_disk->disk()->list("checkpoints");
     if (!names) co_return false;
     for (const std::string& name : *names) {
         const std::string other = path_in("checkpoints", name);
         if (other == path || !is_checkpoint(other)) continue;
-        const bool is_good = co_await is_whole(seat->disk(), other);
+        const bool is_good = co_await is_whole(attached_disk->disk(), other);
         if (is_good) co_return true;
     }
     co_return false;
@@ -150,95 +161,105 @@ Task<bool> is_spare_checkpoint(SeatPtr seat, std::string path, CheckpointCheck i
 
 }  // namespace
 
-Seats holders_of(const Ledger& ledger, std::string_view path) {
-    Seats seats = ledger.seats(reach_of(path) == Reach::kAll ? Role::kIdentity : Role::kMirror);
-    std::ranges::stable_sort(seats, std::ranges::greater(), &Seat::role);
-    return seats;
+AttachedDisks holders_of(const DiskQuorum& quorum, std::string_view path) {
+    AttachedDisks attached_disks =
+        quorum.attached_disks(scope_of(path) == FileScope::kAll ? Role::kIdentity : Role::kMirror);
+    std::ranges::stable_sort(attached_disks, std::ranges::greater(), &AttachedDisk::role);
+    return attached_disks;
 }
 
-// Mirrors with the same `Tally` differ only in what was not acknowledged, or in what one has lost.
-Task<std::vector<Standing>> rank_mirrors(Seats seats) {
-    std::vector<Task<Blamed<Standing>>> tasks;
-    tasks.reserve(seats.size());
-    for (const SeatPtr& seat : seats) tasks.push_back(standing_of(seat));
+// Mirrors with the same `MirrorState` differ only in what was not acknowledged, or in what one has
+// lost.
+Task<std::vector<MirrorProgress>> rank_mirrors(AttachedDisks attached_disks) {
+    std::vector<Task<DiskResult<MirrorProgress>>> tasks;
+    tasks.reserve(attached_disks.size());
+    for (const AttachedDiskPtr& attached_disk : attached_disks)
+        tasks.push_back(progress_of(attached_disk));
     auto looked = co_await runtime::when_all(std::move(tasks));
-    std::vector<Standing> ranked;
-    for (auto& standing : looked) {
-        if (standing) ranked.push_back(std::move(*standing));
+    std::vector<MirrorProgress> ranked;
+    for (auto& progress : looked) {
+        if (progress) ranked.push_back(std::move(*progress));
     }
-    std::ranges::stable_sort(ranked, std::ranges::greater(), [](const Standing& one) {
-        return std::tuple(one.tally.count + (one.has_log ? 1 : 0), one.newest_log_file, one.files);
+    std::ranges::stable_sort(ranked, std::ranges::greater(), [](const MirrorProgress& one) {
+        return std::tuple(one.mirror_state.count + (one.has_log ? 1 : 0), one.newest_log_file,
+                          one.files);
     });
     co_return ranked;
 }
 
-bool Resync::drop_culprit(const Fault& fault) {
-    if (!fault.seat || fault.error.code == Code::kUnavailable) return false;
-    Seats others = ledger_->seats(Role::kMirror);
-    std::erase(others, fault.seat);
-    if (!others.empty()) ledger_->demote(fault.seat, fault.error);
+bool Resync::demote_failed_disk(const DiskError& fault) {
+    if (!fault.attached_disk || fault.error.code == Code::kUnavailable) return false;
+    AttachedDisks others = quorum_->attached_disks(Role::kMirror);
+    std::erase(others, fault.attached_disk);
+    if (!others.empty()) quorum_->demote(fault.attached_disk, fault.error);
     return !others.empty();
 }
 
-Task<Result<void>> Resync::level_mirrors(bool is_thorough) {
+Task<Result<void>> Resync::sync_mirrors(bool is_thorough) {
     for (;;) {
-        const auto done = co_await level_once(is_thorough);
+        const auto done = co_await sync_once(is_thorough);
         if (done) break;
-        if (!drop_culprit(done.error())) co_return std::unexpected(done.error().error);
+        if (!demote_failed_disk(done.error())) co_return std::unexpected(done.error().error);
     }
-    co_return co_await renew_tally();
+    co_return co_await renew_mirror_state();
 }
 
-Task<Blamed<>> Resync::level_once(bool is_thorough) {
-    const std::vector<Standing> ranked = co_await rank_mirrors(ledger_->seats(Role::kMirror));
+Task<DiskResult<>> Resync::sync_once(bool is_thorough) {
+    const std::vector<MirrorProgress> ranked =
+        co_await rank_mirrors(quorum_->attached_disks(Role::kMirror));
     // What this process has seen before counts too.
-    std::uint64_t highest = fan_->tally().count;
-    for (const Standing& one : ranked) highest = std::max(highest, one.tally.count);
-    Seats mirrors;
-    for (const Standing& one : ranked) {
-        if (one.tally.count + kMostTallyLag >= highest) mirrors.push_back(one.seat);
+    std::uint64_t highest = fan_->mirror_state().count;
+    for (const MirrorProgress& one : ranked) highest = std::max(highest, one.mirror_state.count);
+    AttachedDisks mirrors;
+    for (const MirrorProgress& one : ranked) {
+        if (one.mirror_state.count + kMostMirrorStateLag >= highest)
+            mirrors.push_back(one.attached_disk);
     }
     if (mirrors.empty()) {
-        co_return blame<void>(
+        co_return attribute_to<void>(
             nullptr,
             fail(Code::kIo, "no current copy of the metadata can be read. Check the disks"));
     }
-    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-        if (std::ranges::contains(mirrors, seat)) continue;
-        ledger_->demote(seat, {Code::kCorrupt, "it was set back, or cannot be read"});
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+        if (std::ranges::contains(mirrors, attached_disk)) continue;
+        quorum_->demote(attached_disk, {Code::kCorrupt, "it was set back, or cannot be read"});
     }
-    auto done = co_await ledger_->settle();
-    CO_TRY(blame(nullptr, done));
+    auto done = co_await quorum_->settle();
+    CO_TRY(attribute_to(nullptr, done));
     // The best mirror gets a higher count, so that it stays the best even if a power cut leaves the
     // others half changed.
-    Tally& tally = fan_->tally();
-    tally = ranked.front().tally;
-    const auto is_rival = [&tally](const Standing& one) { return one.tally.count >= tally.count; };
+    MirrorState& mirror_state = fan_->mirror_state();
+    mirror_state = ranked.front().mirror_state;
+    const auto is_rival = [&mirror_state](const MirrorProgress& one) {
+        return one.mirror_state.count >= mirror_state.count;
+    };
     if (std::ranges::count_if(ranked, is_rival) > 1) {
-        tally.count = highest + 1;
-        done = co_await write_tally(mirrors.front()->label.get(), tally);
-        CO_TRY(blame(mirrors.front(), done));
+        mirror_state.count = highest + 1;
+        done = co_await write_mirror_state(mirrors.front()->label.get(), mirror_state);
+        CO_TRY(attribute_to(mirrors.front(), done));
     }
-    CO_TRY(co_await restore_identity(mirrors.front(), ledger_->seats(), tally, &is_over_));
+    CO_TRY(co_await restore_identity(mirrors.front(), quorum_->attached_disks(), mirror_state,
+                                     &is_over_));
     if (mirrors.size() == 1)
-        co_await mend_identity(mirrors.front(), ledger_->seats(), tally, &is_over_);
-    auto levelled = co_await level_tree(mirrors, Reach::kAll, is_thorough);
-    if (levelled) levelled = co_await level_tree(mirrors, Reach::kMirrors, is_thorough);
+        co_await repair_identity(mirrors.front(), quorum_->attached_disks(), mirror_state,
+                                 &is_over_);
+    auto levelled = co_await sync_tree(mirrors, FileScope::kAll, is_thorough);
+    if (levelled) levelled = co_await sync_tree(mirrors, FileScope::kMirrors, is_thorough);
     CO_TRY(levelled);
     for (std::size_t i = 1; i < mirrors.size(); ++i) {
-        done = co_await write_tally(mirrors[i]->label.get(), tally);
-        CO_TRY(blame(mirrors[i], done));
+        done = co_await write_mirror_state(mirrors[i]->label.get(), mirror_state);
+        CO_TRY(attribute_to(mirrors[i], done));
     }
-    co_return Blamed<>{};
+    co_return DiskResult<>{};
 }
 
 // It adds, then changes, then removes: so a mirror never lacks what was only being renamed.
-Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) {
+Task<DiskResult<>> Resync::sync_tree(AttachedDisks mirrors, FileScope scope, bool is_thorough) {
     std::vector<Tree> trees;
-    for (const SeatPtr& seat : mirrors) {
-        CO_TRY_ASSIGN(auto tree, co_await list_tree(seat, reach));
+    for (const AttachedDiskPtr& attached_disk : mirrors) {
+        CO_TRY_ASSIGN(auto tree, co_await list_tree(attached_disk, scope));
         trees.push_back(std::move(tree));
-        CO_TRY(co_await make_dirs_on(seat, trees.front().dirs));
+        CO_TRY(co_await make_dirs_on(attached_disk, trees.front().dirs));
     }
     Tree wanted = trees.front();
     std::erase_if(wanted.files, is_part);
@@ -258,57 +279,60 @@ Task<Blamed<>> Resync::level_tree(Seats mirrors, Reach reach, bool is_thorough) 
         }
         const bool agree = co_await copies_agree(mirrors, path, most, &is_over_);
         if (agree) continue;
-        CO_TRY(co_await mend(mirrors, path, false));
+        CO_TRY(co_await repair(mirrors, path, false));
     }
     for (std::size_t i = 0; i < mirrors.size(); ++i) {
         CO_TRY(co_await prune_tree(mirrors[i], trees[i], wanted));
     }
-    co_return Blamed<>{};
+    co_return DiskResult<>{};
 }
 
 // The first of `mirrors` has the best copy. Nothing else writes meanwhile.
-Task<Blamed<Resync::Mended>> Resync::mend_log(Seats mirrors, std::string path) {
+Task<DiskResult<Resync::RepairOutcome>> Resync::repair_log(AttachedDisks mirrors,
+                                                           std::string path) {
     const std::optional<MergedLog> merged = co_await merge_log_file(mirrors, path);
-    if (!merged) co_return Mended::kNoIntactCopy;
+    if (!merged) co_return RepairOutcome::kNoIntactCopy;
     const std::string_view content = merged->content;
-    Blamed<Mended> outcome = Mended::kNothingToDo;
-    for (const SeatPtr& seat : mirrors) {
-        auto changed = co_await patch_content(seat, path, content);
+    DiskResult<RepairOutcome> outcome = RepairOutcome::kNothingToDo;
+    for (const AttachedDiskPtr& attached_disk : mirrors) {
+        auto changed = co_await patch_content(attached_disk, path, content);
         if (changed && !*changed) continue;
         // If the file was missing, the log still writes to the removed one.
         Result<void> done = changed.transform([](bool) {});
-        if (done) done = co_await fan_->open_on(seat, Role::kMirror);
+        if (done) done = co_await fan_->open_on(attached_disk, Role::kMirror);
         // The others are repaired all the same: they may need what only this mirror has.
-        if (!done) outcome = std::unexpected(Fault{seat, done.error()});
+        if (!done) outcome = std::unexpected(DiskError{attached_disk, done.error()});
         if (!done) continue;
-        if (outcome) outcome = Mended::kRepaired;
+        if (outcome) outcome = RepairOutcome::kRepaired;
         LOG_WARN(
             "disks",
             "{}/{} is made equal to its other copies. Unless the node has crashed, check the disk",
-            seat->drive->path(), path);
+            attached_disk->drive->path(), path);
     }
     co_return outcome;
 }
 
 // `is_open`: the node runs, and may hold the file or remove it.
-Task<Blamed<Resync::Mended>> Resync::mend(Seats mirrors, std::string path, bool is_open) {
-    const SeatPtr best = co_await best_copy(mirrors, path, fan_->tally(), is_whole_);
+Task<DiskResult<Resync::RepairOutcome>> Resync::repair(AttachedDisks mirrors, std::string path,
+                                                       bool is_open) {
+    const AttachedDiskPtr best = co_await best_copy(mirrors, path, fan_->mirror_state(), is_whole_);
     if (is_log_file(path)) {
         std::iter_swap(mirrors.begin(), std::ranges::find(mirrors, best));
-        auto merged = co_await mend_log(mirrors, path);
-        if (!merged || *merged != Mended::kNoIntactCopy) co_return merged;
+        auto merged = co_await repair_log(mirrors, path);
+        if (!merged || *merged != RepairOutcome::kNoIntactCopy) co_return merged;
     } else if (is_open && is_of_checkpoint(path) && is_whole_ && best == mirrors.front()) {
         // The node writes a new one then. No mirror is worse than another, so none is dropped.
         const bool is_intact = co_await is_whole_(best->disk(), path);
-        if (!is_intact) co_return Mended::kNoIntactCopy;
+        if (!is_intact) co_return RepairOutcome::kNoIntactCopy;
     }
-    Mended outcome = Mended::kNothingToDo;
-    for (const SeatPtr& seat : mirrors) {
-        if (seat == best) continue;
-        const bool agree = co_await copies_agree(two_of(best, seat), path, UINT64_MAX, &is_over_);
+    RepairOutcome outcome = RepairOutcome::kNothingToDo;
+    for (const AttachedDiskPtr& attached_disk : mirrors) {
+        if (attached_disk == best) continue;
+        const bool agree =
+            co_await copies_agree(two_of(best, attached_disk), path, UINT64_MAX, &is_over_);
         if (agree) continue;
-        const std::uint64_t size = co_await size_on(seat, path);
-        const Copying what{best, seat, path, &is_over_};
+        const std::uint64_t size = co_await size_on(attached_disk, path);
+        const CopyRequest what{best, attached_disk, path, &is_over_};
         const bool is_large =
             is_log_file(path) || is_of_checkpoint(path) || size > kMostSmallFileBytes;
         // A patch makes no file, and a writer that has the file open would not see a new one.
@@ -317,52 +341,55 @@ Task<Blamed<Resync::Mended>> Resync::mend(Seats mirrors, std::string path, bool 
             (is_open && !is_lost) || (is_large && size > 0) ? patch_copy(what) : replace_copy(what);
         auto copied = co_await std::move(copying);
         // Even the best copy has bad sectors, so dropping its mirror would gain nothing.
-        if (!copied && is_open && is_log_file(path) && copied.error().seat == best)
-            co_return Mended::kNoIntactCopy;
+        if (!copied && is_open && is_log_file(path) && copied.error().attached_disk == best)
+            co_return RepairOutcome::kNoIntactCopy;
         CO_TRY(copied);
         LOG_WARN(
             "disks",
             "{}/{} is made equal to its copy on {}. Unless the node has crashed, check the disk",
-            seat->drive->path(), path, best->drive->path());
-        outcome = Mended::kRepaired;
+            attached_disk->drive->path(), path, best->drive->path());
+        outcome = RepairOutcome::kRepaired;
     }
     co_return outcome;
 }
 
-Task<Result<void>> Resync::renew_tally() {
+Task<Result<void>> Resync::renew_mirror_state() {
     co_await fan_->pause();
-    auto& sums = fan_->tally().sums;
+    auto& sums = fan_->mirror_state().sums;
     sums.clear();
-    for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-        const Seats mirrors = ledger_->seats(Role::kMirror);
+    for (const FileScope scope : {FileScope::kAll, FileScope::kMirrors}) {
+        const AttachedDisks mirrors = quorum_->attached_disks(Role::kMirror);
         if (mirrors.empty()) break;
-        const auto tree = co_await list_tree(mirrors.front(), reach);
+        const auto tree = co_await list_tree(mirrors.front(), scope);
         if (!tree) continue;
         for (const std::string& path : tree->files) {
-            if (!is_tallied(path)) continue;
+            if (!has_recorded_checksum(path)) continue;
             const auto content =
                 co_await runtime::read_file(mirrors.front()->disk(), path, kMostSmallFileBytes);
             if (content) sums[sum_of(path)] = sum_of(*content);
         }
     }
     auto counted = co_await fan_->count();
-    fan_->go_on();
+    fan_->resume();
     co_return counted;
 }
 
-Task<Blamed<>> Resync::wipe_mirror(SeatPtr seat) {
-    const Tally tally = co_await read_tally(seat->label.get());
+Task<DiskResult<>> Resync::wipe_mirror(AttachedDiskPtr attached_disk) {
+    const MirrorState mirror_state = co_await read_mirror_state(attached_disk->label.get());
     Result<void> done;
-    if (tally.count != 0) done = co_await write_tally(seat->label.get(), Tally());
-    CO_TRY(blame(seat, done));
-    co_return co_await wipe_tree(seat, Reach::kMirrors);
+    if (mirror_state.count != 0)
+        done = co_await write_mirror_state(attached_disk->label.get(), MirrorState());
+    CO_TRY(attribute_to(attached_disk, done));
+    co_return co_await wipe_tree(attached_disk, FileScope::kMirrors);
 }
 
-Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, std::string path) {
-    Copying what{mirrors.front(), seat, path, &is_over_};
-    what.skips_bad_sectors = mirrors.size() == 1 && is_kept_for_people(path);
+Task<DiskResult<std::uint64_t>> Resync::catch_up_file(AttachedDisks mirrors,
+                                                      AttachedDiskPtr attached_disk,
+                                                      std::string path) {
+    CopyRequest what{mirrors.front(), attached_disk, path, &is_over_};
+    what.skips_bad_sectors = mirrors.size() == 1 && is_set_aside(path);
     // The entry is there before the first read, so that each later change is noted in it.
-    const auto [entry, is_new] = seat->copied.try_emplace(path);
+    const auto [entry, is_new] = attached_disk->copied.try_emplace(path);
     if (!is_new) {
         const std::set<std::uint64_t> chunks = std::exchange(entry->second, {});
         if (chunks.empty()) co_return 0;
@@ -371,11 +398,12 @@ Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, s
     }
     const bool agree = co_await copies_agree(mirrors, path, UINT64_MAX, &is_over_);
     if (!agree && !is_over_)
-        what.from = co_await best_copy(mirrors, path, fan_->tally(), is_whole_);
-    const bool has_it = co_await copies_agree(two_of(what.from, seat), path, UINT64_MAX, &is_over_);
+        what.from = co_await best_copy(mirrors, path, fan_->mirror_state(), is_whole_);
+    const bool has_it =
+        co_await copies_agree(two_of(what.from, attached_disk), path, UINT64_MAX, &is_over_);
     if (!has_it) {
         auto copied = co_await replace_copy(what);
-        if (!copied && mirrors.size() == 1 && copied.error().seat == what.from &&
+        if (!copied && mirrors.size() == 1 && copied.error().attached_disk == what.from &&
             copied.error().error.code != Code::kNotFound) {
             what.skips_bad_sectors = co_await is_spare_checkpoint(what.from, path, is_whole_);
             // Later checkpoints would take a table over as it is.
@@ -386,113 +414,116 @@ Task<Blamed<std::uint64_t>> Resync::catch_up_file(Seats mirrors, SeatPtr seat, s
         }
         CO_TRY(copied);
     }
-    co_return co_await size_on(seat, path);
+    co_return co_await size_on(attached_disk, path);
 }
 
-Task<Blamed<std::uint64_t>> Resync::catch_up(SeatPtr seat, Reach reach, bool is_paused) {
+Task<DiskResult<std::uint64_t>> Resync::catch_up(AttachedDiskPtr attached_disk, FileScope scope,
+                                                 bool is_paused) {
     const std::unexpected changed(
-        Fault{nullptr, {Code::kUnavailable, "the mirrors have changed meanwhile"}});
-    const Seats mirrors = ledger_->seats(Role::kMirror);
-    if (mirrors.empty() || ledger_->failure()) co_return changed;
+        DiskError{nullptr, {Code::kUnavailable, "the mirrors have changed meanwhile"}});
+    const AttachedDisks mirrors = quorum_->attached_disks(Role::kMirror);
+    if (mirrors.empty() || quorum_->failure()) co_return changed;
     // Of all of them, because one may have lost a file.
     Tree wanted;
-    for (const SeatPtr& mirror : mirrors) {
-        CO_TRY_ASSIGN(auto tree, co_await list_tree(mirror, reach));
+    for (const AttachedDiskPtr& mirror : mirrors) {
+        CO_TRY_ASSIGN(auto tree, co_await list_tree(mirror, scope));
         wanted.dirs.merge(tree.dirs);
         wanted.files.merge(tree.files);
     }
-    CO_TRY_ASSIGN(auto has, co_await list_tree(seat, reach));
-    CO_TRY(co_await make_dirs_on(seat, wanted.dirs));
-    std::erase_if(seat->copied, [&](const auto& file) { return !has.files.contains(file.first); });
+    CO_TRY_ASSIGN(auto has, co_await list_tree(attached_disk, scope));
+    CO_TRY(co_await make_dirs_on(attached_disk, wanted.dirs));
+    std::erase_if(attached_disk->copied,
+                  [&](const auto& file) { return !has.files.contains(file.first); });
     std::uint64_t bytes = 0;
     for (const std::string& path : wanted.files) {
-        auto copied = co_await catch_up_file(mirrors, seat, path);
+        auto copied = co_await catch_up_file(mirrors, attached_disk, path);
         if (!copied && (is_paused || copied.error().error.code != Code::kNotFound))
             co_return copied;
-        if (!copied) seat->copied.erase(path);
+        if (!copied) attached_disk->copied.erase(path);
         bytes += copied.value_or(0);
     }
-    CO_TRY(co_await prune_tree(seat, std::move(has), std::move(wanted)));
-    const auto is_current = [](const SeatPtr& one) {
+    CO_TRY(co_await prune_tree(attached_disk, std::move(has), std::move(wanted)));
+    const auto is_current = [](const AttachedDiskPtr& one) {
         return one->role == Role::kMirror && one->works();
     };
     if (!std::ranges::all_of(mirrors, is_current)) co_return changed;
     co_return bytes;
 }
 
-Task<Blamed<>> Resync::take_role(SeatPtr seat, Role role) {
-    CO_TRY(co_await catch_up(seat, reach_for(role), true));
-    auto done = co_await fan_->open_on(seat, role);
+Task<DiskResult<>> Resync::take_role(AttachedDiskPtr attached_disk, Role role) {
+    CO_TRY(co_await catch_up(attached_disk, scope_for(role), true));
+    auto done = co_await fan_->open_on(attached_disk, role);
     if (done && role == Role::kMirror) {
-        done = co_await write_tally(seat->label.get(), fan_->tally());
-        if (seat->role != Role::kIdentity) done = fail(Code::kIo, seat->trouble);
+        done = co_await write_mirror_state(attached_disk->label.get(), fan_->mirror_state());
+        if (attached_disk->role != Role::kIdentity) done = fail(Code::kIo, attached_disk->trouble);
     }
-    if (done) seat->role = role;
-    if (done && role == Role::kMirror) seat->trouble.clear();
-    co_return blame(seat, done);
+    if (done) attached_disk->role = role;
+    if (done && role == Role::kMirror) attached_disk->trouble.clear();
+    co_return attribute_to(attached_disk, done);
 }
 
-Task<Result<void>> Resync::promote(SeatPtr seat) {
-    const Role before = seat->role;
+Task<Result<void>> Resync::promote(AttachedDiskPtr attached_disk) {
+    const Role before = attached_disk->role;
     const Role role = before == Role::kNone ? Role::kIdentity : Role::kMirror;
     // no start may trust it as a mirror while it is half copied
-    CO_TRY(co_await ledger_->settle());
-    Blamed<> done;
+    CO_TRY(co_await quorum_->settle());
+    DiskResult<> done;
     for (int pass = 0; pass < kMostPasses; ++pass) {
-        const auto bytes = co_await catch_up(seat, reach_for(role), false);
+        const auto bytes = co_await catch_up(attached_disk, scope_for(role), false);
         if (!bytes) done = std::unexpected(bytes.error());
         if (bytes.value_or(0) <= kShortPassBytes) break;
     }
     if (done) {
         co_await fan_->pause();
-        done = co_await take_role(seat, role);
-        fan_->go_on();
+        done = co_await take_role(attached_disk, role);
+        fan_->resume();
     }
-    seat->copied.clear();
+    attached_disk->copied.clear();
     if (done) co_return Result<void>{};
-    const Fault& fault = done.error();
-    if (fault.seat && (fault.seat == seat || !drop_culprit(fault)))
-        ledger_->demote(seat, fault.error, before);
+    const DiskError& fault = done.error();
+    if (fault.attached_disk && (fault.attached_disk == attached_disk || !demote_failed_disk(fault)))
+        quorum_->demote(attached_disk, fault.error, before);
     co_return std::unexpected(fault.error);
 }
 
-Task<Resync::Mended> Resync::scrub_file(std::string path) {
+Task<Resync::RepairOutcome> Resync::scrub_file(std::string path) {
     // These comparisons run beside the writes, so they can find a difference where there is none.
     for (int tries = is_log_file(path) ? 3 : 1; tries > 0; --tries) {
         const bool agree =
-            co_await copies_agree(scrubbed_holders_of(*ledger_, path), path, UINT64_MAX, &is_over_);
-        if (agree || is_over_) co_return Mended::kNothingToDo;
+            co_await copies_agree(scrubbed_holders_of(*quorum_, path), path, UINT64_MAX, &is_over_);
+        if (agree || is_over_) co_return RepairOutcome::kNothingToDo;
     }
     // A checkpoint never changes, and may take long.
     const bool pauses = !is_of_checkpoint(path);
     if (pauses) co_await fan_->pause();
-    const Seats holders = scrubbed_holders_of(*ledger_, path);
-    Blamed<Mended> done = Mended::kNothingToDo;
-    if (!holders.empty()) done = co_await mend(holders, path, true);
+    const AttachedDisks holders = scrubbed_holders_of(*quorum_, path);
+    DiskResult<RepairOutcome> done = RepairOutcome::kNothingToDo;
+    if (!holders.empty()) done = co_await repair(holders, path, true);
     if (!pauses) co_await fan_->pause();
     // The node may have removed the file meanwhile.
-    Seats others = holders;
-    if (!done) std::erase(others, done.error().seat);
+    AttachedDisks others = holders;
+    if (!done) std::erase(others, done.error().attached_disk);
     const bool exists = co_await any_has_file(others, path);
-    // A mirror that cannot be repaired is dropped, and DiskSet::tend() makes a new one.
-    if (exists && !done && drop_culprit(done.error())) done = Mended::kRepaired;
-    fan_->go_on();
-    if (!exists || is_over_) co_return Mended::kNothingToDo;
-    co_return done.value_or(Mended::kNoIntactCopy);
+    // A mirror that cannot be repaired is dropped, and DiskSet::maintain() makes a new one.
+    if (exists && !done && demote_failed_disk(done.error())) done = RepairOutcome::kRepaired;
+    fan_->resume();
+    if (!exists || is_over_) co_return RepairOutcome::kNothingToDo;
+    co_return done.value_or(RepairOutcome::kNoIntactCopy);
 }
 
 Task<Result<void>> Resync::scrub(ScrubFindings* found) {
     std::set<std::string> paths;
-    for (const SeatPtr& seat : ledger_->seats(Role::kMirror)) {
-        for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-            auto tree = co_await list_tree(seat, reach);
+    for (const AttachedDiskPtr& attached_disk : quorum_->attached_disks(Role::kMirror)) {
+        for (const FileScope scope : {FileScope::kAll, FileScope::kMirrors}) {
+            auto tree = co_await list_tree(attached_disk, scope);
             if (tree) paths.merge(tree->files);
         }
     }
-    for (const SeatPtr& seat : ledger_->seats(Role::kIdentity)) {  // what all mirrors have lost
-        const auto others = co_await identity_sums(seat, paths);
+    for (const AttachedDiskPtr& attached_disk :
+         quorum_->attached_disks(Role::kIdentity)) {  // what all mirrors have lost
+        const auto others = co_await identity_sums(attached_disk, paths);
         for (const auto& [path, sum] : others) {
-            if (is_as_tallied(fan_->tally(), path, sum)) paths.insert(path);
+            if (matches_recorded_checksum(fan_->mirror_state(), path, sum)) paths.insert(path);
         }
     }
     // A checkpoint verifies only with its tables, so these come first.
@@ -500,20 +531,20 @@ Task<Result<void>> Resync::scrub(ScrubFindings* found) {
     std::ranges::stable_partition(in_order, is_copied_table);
     for (const std::string& path : in_order) {
         if (is_part(path) || (is_within(path, "checkpoints") && !is_of_checkpoint(path))) continue;
-        const Mended outcome = co_await scrub_file(path);
-        if (found == nullptr || is_kept_for_people(path) || path.ends_with(".tmp")) continue;
-        if (outcome == Mended::kRepaired) found->repaired.insert(path);
-        if (outcome == Mended::kNoIntactCopy) found->unrepaired.insert(path);
+        const RepairOutcome outcome = co_await scrub_file(path);
+        if (found == nullptr || is_set_aside(path) || path.ends_with(".tmp")) continue;
+        if (outcome == RepairOutcome::kRepaired) found->repaired.insert(path);
+        if (outcome == RepairOutcome::kNoIntactCopy) found->unrepaired.insert(path);
     }
-    co_return co_await ledger_->settle();
+    co_return co_await quorum_->settle();
 }
 
-Task<Blamed<>> Resync::copy_store(SeatPtr from, SeatPtr to) {
-    CO_TRY_ASSIGN(auto tree, co_await list_tree(from, Reach::kStore));
+Task<DiskResult<>> Resync::copy_store(AttachedDiskPtr from, AttachedDiskPtr to) {
+    CO_TRY_ASSIGN(auto tree, co_await list_tree(from, FileScope::kStore));
     if (!tree.dirs.empty()) tree.dirs.insert("meta");
     auto done = co_await make_dirs_on(to, tree.dirs);
     for (const std::string& path : tree.files) {
-        const Copying what{from, to, path, &is_over_, is_kept_for_people(path)};
+        const CopyRequest what{from, to, path, &is_over_, is_set_aside(path)};
         if (done) done = co_await replace_copy(what);
     }
     if (done) done = co_await prune_tree(to, Tree(), std::move(tree));

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "runtime/sync.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::disks {
 
@@ -22,7 +22,7 @@ constexpr std::size_t kMostNamesInTree = 100'000;  // against a loop of symbolic
 Task<Result<std::string>> read_chunk(File* file, std::uint64_t chunk, std::uint64_t size) {
     const std::uint64_t offset = chunk * kChunkBytes;
     std::string bytes(std::min(kChunkBytes, size - std::min(size, offset)), '\0');
-    CO_TRY_ASSIGN(auto read, co_await wal::read_patiently(
+    CO_TRY_ASSIGN(auto read, co_await wal::read_with_retries(
                                  file, offset, std::as_writable_bytes(std::span(bytes))));
     bytes.resize(read);
     co_return bytes;
@@ -57,24 +57,24 @@ Task<Result<void>> write_differences(File* file, std::uint64_t offset, std::stri
     co_return Result<void>{};
 }
 
-Task<Blamed<>> copy_chunks(Copying what, std::string target, Disk::Mode mode,
-                           std::set<std::uint64_t> chunks) {
+Task<DiskResult<>> copy_chunks(CopyRequest what, std::string target, Disk::Mode mode,
+                               std::set<std::uint64_t> chunks) {
     auto opened = co_await what.from->disk()->open(what.path, Disk::Mode::kRead);
-    CO_TRY_ASSIGN(const auto from, blame(what.from, std::move(opened)));
-    CO_TRY_ASSIGN(const std::uint64_t size, blame(what.from, from->size()));
+    CO_TRY_ASSIGN(const auto from, attribute_to(what.from, std::move(opened)));
+    CO_TRY_ASSIGN(const std::uint64_t size, attribute_to(what.from, from->size()));
     opened = co_await what.to->disk()->open(std::move(target), mode);
-    CO_TRY_ASSIGN(const auto to, blame(what.to, std::move(opened)));
+    CO_TRY_ASSIGN(const auto to, attribute_to(what.to, std::move(opened)));
     const bool is_new = mode == Disk::Mode::kCreate;
     Result<void> done;
     std::uint64_t count = 0;
     for (std::uint64_t chunk = 0; done && chunk * kChunkBytes < size; ++chunk) {
         if (!chunks.empty() && !chunks.contains(chunk)) continue;
         if (*what.is_over)
-            co_return blame<void>(nullptr, fail(Code::kUnavailable, "the node stops"));
+            co_return attribute_to<void>(nullptr, fail(Code::kUnavailable, "the node stops"));
         auto read = co_await read_chunk(from.get(), chunk, size);
         if (!read && what.skips_bad_sectors && what.from->works())
             read = co_await read_good_blocks(from.get(), chunk, size);
-        CO_TRY_ASSIGN(std::string wanted, blame(what.from, std::move(read)));
+        CO_TRY_ASSIGN(std::string wanted, attribute_to(what.from, std::move(read)));
         Result<std::string> old;
         if (!is_new) old = co_await read_chunk(to.get(), chunk, size);
         done = co_await write_differences(to.get(), chunk * kChunkBytes, std::move(wanted),
@@ -83,7 +83,7 @@ Task<Blamed<>> copy_chunks(Copying what, std::string target, Disk::Mode mode,
     }
     if (done && to->size() != size) done = co_await to->truncate(size);
     if (done) done = co_await to->sync();
-    co_return blame(what.to, done);
+    co_return attribute_to(what.to, done);
 }
 
 // `successor` takes the name; empty: none does. An old secret or key is overwritten.
@@ -122,67 +122,69 @@ Task<Result<bool>> overwrite(File* file, std::string_view content) {
 
 }  // namespace
 
-Task<Blamed<Tree>> list_tree(SeatPtr seat, Reach reach) {
+Task<DiskResult<Tree>> list_tree(AttachedDiskPtr attached_disk, FileScope scope) {
     Tree tree;
     std::vector<std::string> paths{""};
     for (std::size_t i = 0; i < paths.size(); ++i) {
         const std::string path = paths[i];
-        auto listed = co_await seat->disk()->list(path);
+        auto listed = co_await attached_disk->disk()->list(path);
         if (!listed && listed.error().code == Code::kNotFound && i > 0) {
             tree.files.insert(path);
             continue;
         }
         if (i == kMostNamesInTree)
             listed = fail(Code::kTooLarge, "too many files, such as " + path);
-        CO_TRY_ASSIGN(const auto names, blame(seat, std::move(listed)));
-        if (reach_of(path) == reach) tree.dirs.insert(path);
+        CO_TRY_ASSIGN(const auto names, attribute_to(attached_disk, std::move(listed)));
+        if (scope_of(path) == scope) tree.dirs.insert(path);
         for (const std::string& name : names) {
             std::string inner = path_in(path, name);
-            const bool leads_there = reach == Reach::kStore && may_hold_stores(inner);
-            if (leads_there || reach_of(inner) == reach) paths.push_back(std::move(inner));
+            const bool leads_there = scope == FileScope::kStore && may_hold_stores(inner);
+            if (leads_there || scope_of(inner) == scope) paths.push_back(std::move(inner));
         }
     }
     co_return tree;
 }
 
-Task<Blamed<>> prune_tree(SeatPtr seat, Tree has, Tree keeps) {
+Task<DiskResult<>> prune_tree(AttachedDiskPtr attached_disk, Tree has, Tree keeps) {
     for (const std::string& path : has.files) {
         if (keeps.files.contains(path)) continue;
-        auto dropped = co_await drop_file(seat->disk(), path, "");
-        CO_TRY(blame(seat, dropped));
+        auto dropped = co_await drop_file(attached_disk->disk(), path, "");
+        CO_TRY(attribute_to(attached_disk, dropped));
     }
     std::set<std::string> changed = keeps.dirs;
     for (const std::string& dir : std::views::reverse(has.dirs)) {
         if (keeps.dirs.contains(dir)) continue;
-        (void)co_await seat->disk()->remove(dir);  // it may hold the store, or be a mount point
+        (void)co_await attached_disk->disk()->remove(
+            dir);  // it may hold the store, or be a mount point
         changed.insert(parent_of(dir));
     }
     for (const std::string& dir : keeps.dirs) changed.insert(parent_of(dir));
     if (!keeps.files.empty()) changed.insert("");
     for (const std::string& dir : changed) {
-        auto synced = co_await seat->disk()->sync_dir(dir);
-        if (!synced && synced.error().code != Code::kNotFound) co_return blame(seat, synced);
+        auto synced = co_await attached_disk->disk()->sync_dir(dir);
+        if (!synced && synced.error().code != Code::kNotFound)
+            co_return attribute_to(attached_disk, synced);
     }
-    co_return Blamed<>{};
+    co_return DiskResult<>{};
 }
 
-Task<Blamed<>> wipe_tree(SeatPtr seat, Reach reach) {
-    CO_TRY_ASSIGN(auto tree, co_await list_tree(seat, reach));
-    co_return co_await prune_tree(seat, std::move(tree), Tree());
+Task<DiskResult<>> wipe_tree(AttachedDiskPtr attached_disk, FileScope scope) {
+    CO_TRY_ASSIGN(auto tree, co_await list_tree(attached_disk, scope));
+    co_return co_await prune_tree(attached_disk, std::move(tree), Tree());
 }
 
-Task<std::uint64_t> size_on(SeatPtr seat, std::string path) {
-    const auto file = co_await seat->disk()->open(std::move(path), Disk::Mode::kRead);
+Task<std::uint64_t> size_on(AttachedDiskPtr attached_disk, std::string path) {
+    const auto file = co_await attached_disk->disk()->open(std::move(path), Disk::Mode::kRead);
     co_return file ? (*file)->size().value_or(0) : 0;
 }
 
-Task<bool> copies_agree(Seats seats, std::string path, std::uint64_t most_bytes,
+Task<bool> copies_agree(AttachedDisks attached_disks, std::string path, std::uint64_t most_bytes,
                         const bool* is_over) {
-    if (seats.size() < 2) co_return true;
+    if (attached_disks.size() < 2) co_return true;
     std::vector<Task<Result<std::unique_ptr<File>>>> openings;
-    openings.reserve(seats.size());
-    for (const SeatPtr& seat : seats)
-        openings.push_back(seat->disk()->open(path, Disk::Mode::kRead));
+    openings.reserve(attached_disks.size());
+    for (const AttachedDiskPtr& attached_disk : attached_disks)
+        openings.push_back(attached_disk->disk()->open(path, Disk::Mode::kRead));
     const auto files = co_await runtime::when_all(std::move(openings));
     const std::uint64_t size = files.front() ? (*files.front())->size().value_or(0) : 0;
     for (const auto& file : files) {
@@ -200,7 +202,7 @@ Task<bool> copies_agree(Seats seats, std::string path, std::uint64_t most_bytes,
     co_return true;
 }
 
-Task<Blamed<>> replace_copy(Copying what) {
+Task<DiskResult<>> replace_copy(CopyRequest what) {
     const std::string part = what.path + std::string(kPartSuffix);
     auto copied = co_await copy_chunks(what, part, Disk::Mode::kCreate, std::set<std::uint64_t>());
     if (!copied) {
@@ -208,30 +210,32 @@ Task<Blamed<>> replace_copy(Copying what) {
         co_return copied;
     }
     auto placed = co_await drop_file(what.to->disk(), what.path, part);
-    co_return blame(what.to, placed);
+    co_return attribute_to(what.to, placed);
 }
 
-Task<Blamed<>> patch_copy(Copying what, std::set<std::uint64_t> chunks) {
+Task<DiskResult<>> patch_copy(CopyRequest what, std::set<std::uint64_t> chunks) {
     std::string target = what.path;
     return copy_chunks(std::move(what), std::move(target), Disk::Mode::kReadWrite,
                        std::move(chunks));
 }
 
-Task<Result<void>> replace_content(SeatPtr seat, std::string path, std::string_view content) {
+Task<Result<void>> replace_content(AttachedDiskPtr attached_disk, std::string path,
+                                   std::string_view content) {
     const std::string part = path + std::string(kPartSuffix);
-    CO_TRY_ASSIGN(auto file, co_await seat->disk()->open(part, Disk::Mode::kCreate));
+    CO_TRY_ASSIGN(auto file, co_await attached_disk->disk()->open(part, Disk::Mode::kCreate));
     const auto written = co_await overwrite(file.get(), content);
     Result<void> done = written.transform([](bool) {});
     if (done) done = co_await file->sync();
-    if (done) done = co_await drop_file(seat->disk(), std::move(path), part);
-    if (!done) (void)co_await seat->disk()->remove(part);
+    if (done) done = co_await drop_file(attached_disk->disk(), std::move(path), part);
+    if (!done) (void)co_await attached_disk->disk()->remove(part);
     co_return done;
 }
 
-Task<Result<bool>> patch_content(SeatPtr seat, std::string path, std::string_view content) {
-    auto file = co_await seat->disk()->open(path, Disk::Mode::kReadWrite);
+Task<Result<bool>> patch_content(AttachedDiskPtr attached_disk, std::string path,
+                                 std::string_view content) {
+    auto file = co_await attached_disk->disk()->open(path, Disk::Mode::kReadWrite);
     if (file) co_return co_await overwrite(file->get(), content);
-    CO_TRY(co_await replace_content(seat, std::move(path), content));
+    CO_TRY(co_await replace_content(attached_disk, std::move(path), content));
     co_return true;
 }
 

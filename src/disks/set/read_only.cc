@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "base/reached.h"
-#include "disks/set/choice.h"
+#include "disks/set/mirror_policy.h"
 
 namespace hamster::disks {
 
@@ -34,21 +34,21 @@ Task<bool> refuses_writes(runtime::Drive* drive) {
 }
 
 // The `Tally` is written last, because it makes the copy valid.
-Task<Blamed<>> clone_mirror(Standing from, SeatPtr to, bool accepts_loss) {
+Task<DiskResult<>> clone_mirror(MirrorProgress from, AttachedDiskPtr to, bool accepts_loss) {
     const bool is_over = false;
     CO_TRY(co_await Resync::wipe_mirror(to));
-    for (const Reach reach : {Reach::kAll, Reach::kMirrors}) {
-        CO_TRY_ASSIGN(auto wanted, co_await list_tree(from.seat, reach));
-        CO_TRY_ASSIGN(auto has, co_await list_tree(to, reach));
+    for (const FileScope scope : {FileScope::kAll, FileScope::kMirrors}) {
+        CO_TRY_ASSIGN(auto wanted, co_await list_tree(from.attached_disk, scope));
+        CO_TRY_ASSIGN(auto has, co_await list_tree(to, scope));
         for (const std::string& dir : wanted.dirs) {
             auto made = co_await to->disk()->make_dir(dir);
-            CO_TRY(blame(to, made));
+            CO_TRY(attribute_to(to, made));
         }
         for (const std::string& path : has.files) {
             // The target may have the last intact copy of a secret.
-            const auto sum = from.tally.sums.find(sum_of(path));
+            const auto sum = from.mirror_state.sums.find(sum_of(path));
             const auto own = co_await runtime::read_file(to->disk(), path, kMostSmallFileBytes);
-            if (own && sum != from.tally.sums.end() && sum->second == sum_of(*own)) {
+            if (own && sum != from.mirror_state.sums.end() && sum->second == sum_of(*own)) {
                 wanted.files.erase(path);
             } else if (!wanted.files.contains(path)) {
                 (void)co_await to->disk()->remove(path);
@@ -56,53 +56,59 @@ Task<Blamed<>> clone_mirror(Standing from, SeatPtr to, bool accepts_loss) {
         }
         for (const std::string& path : wanted.files) {
             // Zeros in place of the log's last group could pass for a write that never happened.
-            const Copying what{from.seat, to, path, &is_over, accepts_loss || !is_log_file(path)};
+            const CopyRequest what{from.attached_disk, to, path, &is_over,
+                                   accepts_loss || !is_log_file(path)};
             CO_TRY(co_await replace_copy(what));
         }
         CO_TRY(co_await prune_tree(to, Tree(), std::move(wanted)));
     }
-    auto counted = co_await write_tally(to->label.get(), from.tally);
-    co_return blame(to, counted);
+    auto counted = co_await write_mirror_state(to->label.get(), from.mirror_state);
+    co_return attribute_to(to, counted);
 }
 
 // Tries the disks of `targets` in turn, and removes those from it that it has used.
-Task<Result<void>> clone_to_any(Standing from, Seats* targets, bool accepts_loss) {
+Task<Result<void>> clone_to_any(MirrorProgress from, AttachedDisks* targets, bool accepts_loss) {
     Result<void> outcome;
-    while (const SeatPtr to = choose_store(*targets, Wishes())) {
+    while (const AttachedDiskPtr to = choose_store(*targets, MirrorPreferences())) {
         const auto cloned = co_await clone_mirror(from, to, accepts_loss);
         if (!cloned) (void)co_await Resync::wipe_mirror(to);
-        if (!cloned && cloned.error().seat != to) co_return std::unexpected(cloned.error().error);
+        if (!cloned && cloned.error().attached_disk != to)
+            co_return std::unexpected(cloned.error().error);
         std::erase(*targets, to);
         if (!cloned) {
             outcome = fail(cloned.error().error, to->drive->path());
             continue;
         }
-        to->role = from.seat->role;
+        to->role = from.attached_disk->role;
         base::reached("disks.read-only-mirror-copied");
-        LOG_WARN("disks", "{} is read-only: its metadata is copied to {}", from.seat->drive->path(),
-                 to->drive->path());
+        LOG_WARN("disks", "{} is read-only: its metadata is copied to {}",
+                 from.attached_disk->drive->path(), to->drive->path());
         co_return Result<void>{};
     }
     co_return outcome;
 }
 
-Task<Result<void>> clone_all(Ledger* ledger, Seats read_only, Seats targets, bool may_accept) {
-    const auto is_mirror = [](const SeatPtr& seat) { return seat->role == Role::kMirror; };
-    const Seats writable = targets;
+Task<Result<void>> clone_all(DiskQuorum* quorum, AttachedDisks read_only, AttachedDisks targets,
+                             bool may_accept) {
+    const auto is_mirror = [](const AttachedDiskPtr& attached_disk) {
+        return attached_disk->role == Role::kMirror;
+    };
+    const AttachedDisks writable = targets;
     std::erase_if(targets, is_mirror);
-    std::vector<Standing> sources = co_await rank_mirrors(ledger->seats(Role::kMirror));
+    std::vector<MirrorProgress> sources =
+        co_await rank_mirrors(quorum->attached_disks(Role::kMirror));
     if (sources.empty() && may_accept) {  // the recovery takes the best outdated copy
-        sources = co_await rank_mirrors(ledger->seats());
-        std::erase_if(sources, [](const Standing& one) { return !one.has_log; });
+        sources = co_await rank_mirrors(quorum->attached_disks());
+        std::erase_if(sources, [](const MirrorProgress& one) { return !one.has_log; });
         sources.resize(std::min<std::size_t>(sources.size(), 1));
     }
-    for (const Standing& source : sources) {
-        if (!std::ranges::contains(read_only, source.seat)) continue;
+    for (const MirrorProgress& source : sources) {
+        if (!std::ranges::contains(read_only, source.attached_disk)) continue;
         const auto cloned = co_await clone_to_any(source, &targets, may_accept);
         if (cloned) continue;
         const std::string what =
             fmt::format("{} is read-only, and its metadata cannot be copied ({})",
-                        source.seat->drive->path(), cloned.error().context);
+                        source.attached_disk->drive->path(), cloned.error().context);
         if (cloned.error().code == Code::kNoSpace && std::ranges::none_of(writable, is_mirror))
             co_return fail(Code::kNoSpace, what + ". Free space on another disk of this node");
         LOG_WARN("disks", "{}", what);
@@ -112,46 +118,48 @@ Task<Result<void>> clone_all(Ledger* ledger, Seats read_only, Seats targets, boo
 
 }  // namespace
 
-Task<std::shared_ptr<runtime::Drive>> find_read_only(SetParts* set, Entry entry) {
+Task<std::shared_ptr<runtime::Drive>> find_read_only(SetState* set, Entry entry) {
     // It cannot tell the record if it has got another path, so the named ones are tried too.
     std::vector<std::string> paths;
     if (!entry.is_elsewhere()) paths.push_back(entry.path());
     for (const std::string& path : set->options.paths) {
-        const auto is_there = [&](const SeatPtr& seat) { return seat->drive->path() == path; };
+        const auto is_there = [&](const AttachedDiskPtr& attached_disk) {
+            return attached_disk->drive->path() == path;
+        };
         if (!std::ranges::contains(paths, path) &&
-            std::ranges::none_of(set->ledger.seats(), is_there))
+            std::ranges::none_of(set->quorum.attached_disks(), is_there))
             paths.push_back(path);
     }
     for (const std::string& path : paths) {
-        const Sight sight = co_await set->search.look_at(path);
-        if (path == entry.path() && sight.error && sight.error->code != Code::kNotFound) break;
-        const Entry* const found = identify(sight, set->ledger.record(), {});
+        const ScannedPath scanned = co_await set->search.scan_path(path);
+        if (path == entry.path() && scanned.error && scanned.error->code != Code::kNotFound) break;
+        const Entry* const found = identify(scanned, set->quorum.record(), {});
         if (found == nullptr || found->key() != entry.key()) continue;
-        const bool is_read_only = co_await refuses_writes(sight.drive.get());
-        co_return is_read_only ? sight.drive : nullptr;
+        const bool is_read_only = co_await refuses_writes(scanned.drive.get());
+        co_return is_read_only ? scanned.drive : nullptr;
     }
     co_return nullptr;
 }
 
-Task<Result<void>> replace_read_only_mirrors(SetParts* set, bool may_accept) {
-    const Seats seats = set->ledger.seats();
+Task<Result<void>> replace_read_only_mirrors(SetState* set, bool may_accept) {
+    const AttachedDisks attached_disks = set->quorum.attached_disks();
     std::vector<Task<bool>> tests;
-    tests.reserve(seats.size());
-    for (const SeatPtr& seat : seats) tests.push_back(refuses_writes(seat->drive.get()));
+    tests.reserve(attached_disks.size());
+    for (const AttachedDiskPtr& attached_disk : attached_disks)
+        tests.push_back(refuses_writes(attached_disk->drive.get()));
     const std::vector<bool> refuses = co_await runtime::when_all(std::move(tests));
-    Seats read_only;
-    Seats writable;
-    for (std::size_t i = 0; i < seats.size(); ++i)
-        (refuses[i] ? read_only : writable).push_back(seats[i]);
+    AttachedDisks read_only;
+    AttachedDisks writable;
+    for (std::size_t i = 0; i < attached_disks.size(); ++i)
+        (refuses[i] ? read_only : writable).push_back(attached_disks[i]);
     Result<void> done;
-    const bool goes_on =
-        may_accept || suffices_to_write(set->ledger.record(), numbers_of(writable));
+    const bool goes_on = may_accept || is_write_quorum(set->quorum.record(), numbers_of(writable));
     if (!read_only.empty() && goes_on)
-        done = co_await clone_all(&set->ledger, read_only, writable, may_accept);
-    for (const SeatPtr& seat : read_only) {
-        seat->drive->cut_off("it is read-only");
-        set->absences[seat->key] = {seat->drive->why_cut_off(), false};
-        set->ledger.unseat(seat->key);
+        done = co_await clone_all(&set->quorum, read_only, writable, may_accept);
+    for (const AttachedDiskPtr& attached_disk : read_only) {
+        attached_disk->drive->cut_off("it is read-only");
+        set->absences[attached_disk->key] = {attached_disk->drive->why_cut_off(), false};
+        set->quorum.detach(attached_disk->key);
     }
     co_return done;
 }

@@ -8,8 +8,8 @@
 
 #include "base/log.h"
 #include "base/reason.h"
+#include "disks/mirror/file_scope.h"
 #include "disks/mirror/label_file.h"
-#include "disks/mirror/reach.h"
 
 namespace hamster::disks {
 
@@ -34,37 +34,40 @@ std::string folder_above(const std::string& path) {
     return parent.empty() ? "/" : parent;
 }
 
-bool has_record(const Sight& sight) { return sight.label && sight.label->record().number() > 0; }
+bool has_record(const ScannedPath& scanned) {
+    return scanned.label && scanned.label->record().number() > 0;
+}
 
-bool are_of_one_node(const Sight& a, const Sight& b) {
+bool are_of_one_node(const ScannedPath& a, const ScannedPath& b) {
     if (a.label && b.label) return a.is_of(b.label->record());
     return !a.node.is_zero() && a.node == b.node;
 }
 
 // A labelled disk of the node that most paths have. Null: none has a label.
-Result<const Sight*> most_named(const std::vector<Sight>& sights) {
-    const auto votes = [&sights](const Sight& one) {
+Result<const ScannedPath*> most_named(const std::vector<ScannedPath>& scanned_paths) {
+    const auto votes = [&scanned_paths](const ScannedPath& one) {
         return std::ranges::count_if(
-            sights, [&](const Sight& other) { return are_of_one_node(one, other); });
+            scanned_paths, [&](const ScannedPath& other) { return are_of_one_node(one, other); });
     };
-    const Sight* best = nullptr;
-    for (const Sight& sight : sights) {
-        if (has_record(sight) && (best == nullptr || votes(sight) > votes(*best))) best = &sight;
+    const ScannedPath* best = nullptr;
+    for (const ScannedPath& scanned : scanned_paths) {
+        if (has_record(scanned) && (best == nullptr || votes(scanned) > votes(*best)))
+            best = &scanned;
     }
-    for (const Sight& sight : sights) {
-        if (best == nullptr || are_of_one_node(sight, *best) || votes(sight) < votes(*best))
+    for (const ScannedPath& scanned : scanned_paths) {
+        if (best == nullptr || are_of_one_node(scanned, *best) || votes(scanned) < votes(*best))
             continue;
         return fail(Code::kInvalid, fmt::format("{} and {} belong to different nodes: name only "
                                                 "the disks of one. Nothing has been changed",
-                                                best->path, sight.path));
+                                                best->path, scanned.path));
     }
     return best;
 }
 
-Numbers disks_among(const std::vector<Sight>& sights, const SetRecord& record) {
+Numbers disks_among(const std::vector<ScannedPath>& scanned_paths, const SetRecord& record) {
     Numbers there;
-    for (const Sight& sight : sights) {
-        if (const Entry* const entry = identify(sight, record, {})) there.insert(entry->number());
+    for (const ScannedPath& scanned : scanned_paths) {
+        if (const Entry* const entry = identify(scanned, record, {})) there.insert(entry->number());
     }
     return there;
 }
@@ -76,13 +79,14 @@ bool may_have_later_disks(const Numbers& there) {
 }
 
 // The mount points of the paths that are dead or hang: they have been waited for already.
-std::set<std::string> failed_mounts(const std::vector<Sight>& sights,
+std::set<std::string> failed_mounts(const std::vector<ScannedPath>& scanned_paths,
                                     const std::vector<std::string>& points) {
     std::set<std::string> failed;
-    for (const Sight& sight : sights) {
-        if (!sight.error || (sight.error->code != Code::kTimeout && sight.error->code != Code::kIo))
+    for (const ScannedPath& scanned : scanned_paths) {
+        if (!scanned.error ||
+            (scanned.error->code != Code::kTimeout && scanned.error->code != Code::kIo))
             continue;
-        std::string point = sight.path;
+        std::string point = scanned.path;
         while (point != "/" && !std::ranges::contains(points, point)) point = folder_above(point);
         if (point != "/") failed.insert(point);
     }
@@ -108,7 +112,7 @@ Task<bool> answers_soon(runtime::Drives* drives, std::string place) {
 
 }  // namespace
 
-std::string Sight::content() const {
+std::string ScannedPath::content() const {
     for (const std::string& name : names) {
         const bool is_begun = name == kLabelFile && label && label->record().number() == 0;
         const bool is_nothing = name == "lock" || name == "lost+found" || name == "admin.sock" ||
@@ -118,13 +122,14 @@ std::string Sight::content() const {
     return {};
 }
 
-const Entry* identify(const Sight& sight, const SetRecord& record, base::NodeId node) {
-    if (sight.label) return sight.is_of(record) ? entry_with(record, sight.label->key()) : nullptr;
-    if (node.is_zero() || sight.node != node ||
-        (sight.error && sight.error->code != Code::kCorrupt))
+const Entry* identify(const ScannedPath& scanned, const SetRecord& record, base::NodeId node) {
+    if (scanned.label)
+        return scanned.is_of(record) ? entry_with(record, scanned.label->key()) : nullptr;
+    if (node.is_zero() || scanned.node != node ||
+        (scanned.error && scanned.error->code != Code::kCorrupt))
         return nullptr;
     for (const Entry& entry : std::views::reverse(record.disks())) {
-        if (entry.path() == sight.path && !entry.is_elsewhere()) return &entry;
+        if (entry.path() == scanned.path && !entry.is_elsewhere()) return &entry;
     }
     return nullptr;
 }
@@ -135,76 +140,77 @@ bool is_other_inode(const proto::FileBirth& then, const proto::FileBirth& now) {
     return (then.is_number_lasting() || now.is_number_lasting()) && then.number() != now.number();
 }
 
-std::string why_no_disk(const Sight& sight, const SetRecord& record) {
-    if (sight.error && sight.error->reason == Reason::kNoPermission)
-        return sight.error->context + ". Give it to the node's user with `chown -R`";
-    if (sight.error) return sight.error->context;
-    if (sight.content().empty()) {
+std::string why_no_disk(const ScannedPath& scanned, const SetRecord& record) {
+    if (scanned.error && scanned.error->reason == Reason::kNoPermission)
+        return scanned.error->context + ". Give it to the node's user with `chown -R`";
+    if (scanned.error) return scanned.error->context;
+    if (scanned.content().empty()) {
         return "it is empty. Is its disk mounted? A new disk needs `hamster disk add` or `hamster "
                "disk replace`";
     }
-    if (sight.label && sight.is_of(record)) {
-        if (sight.label->key() == record.set_id()) return "it is a fast directory";
-        if (const Entry* entry = entry_with(record, sight.label->key())) {
+    if (scanned.label && scanned.is_of(record)) {
+        if (scanned.label->key() == record.set_id()) return "it is a fast directory";
+        if (const Entry* entry = entry_with(record, scanned.label->key())) {
             return fmt::format("it has disk d{}", entry->number());
         }
         return "its disk was removed from this node. `hamster disk add` takes it again";
     }
-    if (sight.label || !sight.node.is_zero())
+    if (scanned.label || !scanned.node.is_zero())
         return "it belongs to another node, or is an old copy";
-    if (std::ranges::contains(sight.names, ".minio.sys")) {
+    if (std::ranges::contains(scanned.names, ".minio.sys")) {
         return "it belongs to MinIO (it holds .minio.sys), and Hamster cannot read MinIO's files: "
                "see docs/guides/coming-from-minio.md";
     }
-    return fmt::format("it is not empty (it holds {})", sight.content());
+    return fmt::format("it is not empty (it holds {})", scanned.content());
 }
 
-Task<Sight> Search::look_at(std::string path, bool create, Seats held) {
-    Sight sight;
-    sight.path = path;
+Task<ScannedPath> DiskSearch::scan_path(std::string path, bool create, AttachedDisks held) {
+    ScannedPath scanned;
+    scanned.path = path;
     Result<std::shared_ptr<runtime::Drive>> drive;
-    for (const SeatPtr& seat : held) {
-        if (seat->drive->path() == path) drive = seat->drive;
+    for (const AttachedDiskPtr& attached_disk : held) {
+        if (attached_disk->drive->path() == path) drive = attached_disk->drive;
     }
     if (!*drive) drive = co_await drives_->open(path, create);
     if (!drive) {
-        sight.error = drive.error();
-        co_return sight;
+        scanned.error = drive.error();
+        co_return scanned;
     }
     (*drive)->guard(options_->hang_limit);
     runtime::Disk* const disk = &(*drive)->disk();
     auto names = co_await disk->list("");
     if (!names) {
-        sight.error = names.error();
+        scanned.error = names.error();
         (*drive)->cut_off(names.error().context);
-        co_return sight;
+        co_return scanned;
     }
-    sight.drive = *drive;
-    sight.names = std::move(*names);
-    if (std::ranges::contains(sight.names, kLabelFile)) {
+    scanned.drive = *drive;
+    scanned.names = std::move(*names);
+    if (std::ranges::contains(scanned.names, kLabelFile)) {
         auto label = co_await read_label(disk, std::string(kLabelFile));
-        if (label) sight.label = *label;
+        if (label) scanned.label = *label;
         const std::string cut = (*drive)->why_cut_off();
-        if (!label) sight.error = cut.empty() ? label.error() : Error{Code::kIo, cut};
+        if (!label) scanned.error = cut.empty() ? label.error() : Error{Code::kIo, cut};
     }
     const auto text = co_await runtime::read_file(disk, "hamster.format", base::kBlock);
     if (text && format_line(*text, "\nchecksum: ") ==
                     fmt::format("{:016x}", sum_of(text->substr(0, text->rfind("checksum: "))))) {
-        sight.node =
+        scanned.node =
             base::NodeId::from_hex(format_line(*text, "\nnode: ")).value_or(base::NodeId{});
-        sight.format = base::parse_u64(format_line(*text, "\nformat: ")).value_or(0);
+        scanned.format = base::parse_u64(format_line(*text, "\nformat: ")).value_or(0);
     }
-    co_return sight;
+    co_return scanned;
 }
 
-Task<std::vector<Sight>> Search::look_at_all(std::vector<std::string> paths, Seats held) {
-    std::vector<Task<Sight>> looks;
+Task<std::vector<ScannedPath>> DiskSearch::scan_paths(std::vector<std::string> paths,
+                                                      AttachedDisks held) {
+    std::vector<Task<ScannedPath>> looks;
     looks.reserve(paths.size());
-    for (std::string& path : paths) looks.push_back(look_at(std::move(path), false, held));
+    for (std::string& path : paths) looks.push_back(scan_path(std::move(path), false, held));
     co_return co_await runtime::when_all(std::move(looks));
 }
 
-Task<Result<runtime::Device>> Search::device_of(std::string path) {
+Task<Result<runtime::Device>> DiskSearch::device_of(std::string path) {
     for (;; path = folder_above(path)) {
         const auto drive = co_await drives_->open(path, false);
         if (drive) co_return (*drive)->device();
@@ -213,7 +219,7 @@ Task<Result<runtime::Device>> Search::device_of(std::string path) {
     }
 }
 
-bool Search::knows_a_named_path(const SetRecord& record) const {
+bool DiskSearch::knows_a_named_path(const SetRecord& record) const {
     const auto is_named = [this](const Entry& entry) {
         return !entry.is_elsewhere() && std::ranges::contains(options_->paths, entry.path());
     };
@@ -222,17 +228,19 @@ bool Search::knows_a_named_path(const SetRecord& record) const {
 }
 
 // Each newer record may name further paths. Only what is found there counts, not the hint.
-Task<Survey> Search::follow(std::vector<Sight> named, SetRecord hint, Seats held) {
-    Survey found;
-    found.sights = std::move(named);
+Task<SearchResult> DiskSearch::follow(std::vector<ScannedPath> named, SetRecord hint,
+                                      AttachedDisks held) {
+    SearchResult found;
+    found.scanned_paths = std::move(named);
     for (;;) {
         std::set<std::string> keys;
-        for (const Sight& sight : found.sights) {
-            if (!sight.label || !sight.is_of(hint) || sight.label->key() == hint.set_id()) continue;
-            keys.insert(sight.label->key());
-            const SetRecord& its = sight.label->record();
+        for (const ScannedPath& scanned : found.scanned_paths) {
+            if (!scanned.label || !scanned.is_of(hint) || scanned.label->key() == hint.set_id())
+                continue;
+            keys.insert(scanned.label->key());
+            const SetRecord& its = scanned.label->record();
             if (!found.record || is_later(its, *found.record)) found.record = its;
-            if (found.node.is_zero()) found.node = sight.node;
+            if (found.node.is_zero()) found.node = scanned.node;
         }
         if (found.record && is_later(*found.record, hint)) hint = *found.record;
         found.has_moved = !knows_a_named_path(hint);
@@ -240,17 +248,18 @@ Task<Survey> Search::follow(std::vector<Sight> named, SetRecord hint, Seats held
         if (found.has_moved || std::ranges::all_of(hint.disks(), is_found)) co_return found;
         std::vector<std::string> paths;
         for (const Entry& entry : hint.disks()) {
-            const bool is_seen = std::ranges::contains(found.sights, entry.path(), &Sight::path) ||
-                                 std::ranges::contains(paths, entry.path());
+            const bool is_seen =
+                std::ranges::contains(found.scanned_paths, entry.path(), &ScannedPath::path) ||
+                std::ranges::contains(paths, entry.path());
             if (!is_seen && !entry.is_elsewhere()) paths.push_back(entry.path());
         }
         if (paths.empty()) co_return found;
-        auto more = co_await look_at_all(std::move(paths), held);
-        std::ranges::move(more, std::back_inserter(found.sights));
+        auto more = co_await scan_paths(std::move(paths), held);
+        std::ranges::move(more, std::back_inserter(found.scanned_paths));
     }
 }
 
-Task<std::vector<Search::Hint>> Search::hints_in(std::string place, bool is_brief) {
+Task<std::vector<DiskSearch::Hint>> DiskSearch::hints_in(std::string place, bool is_brief) {
     std::vector<Hint> hints;
     if (is_brief) {
         const bool answers = co_await answers_soon(drives_, place);
@@ -285,8 +294,9 @@ Task<std::vector<Search::Hint>> Search::hints_in(std::string place, bool is_brie
     co_return hints;
 }
 
-Task<std::map<std::string, SetRecord>> Search::hints_on_machine(const std::vector<Sight>* enough) {
-    const bool is_brief = is_hasty_ && enough != nullptr;
+Task<std::map<std::string, SetRecord>> DiskSearch::hints_on_machine(
+    const std::vector<ScannedPath>* enough) {
+    const bool is_brief = is_quick_search_ && enough != nullptr;
     std::vector<std::string> places = drives_->mount_points();
     std::set<std::string> seen;
     if (enough != nullptr) seen = failed_mounts(*enough, places);
@@ -306,7 +316,7 @@ Task<std::map<std::string, SetRecord>> Search::hints_on_machine(const std::vecto
     co_return hints;
 }
 
-Task<std::set<std::string>> Search::original_disks_on_machine(std::set<std::string> except) {
+Task<std::set<std::string>> DiskSearch::original_disks_on_machine(std::set<std::string> except) {
     std::vector<std::string> places = drives_->mount_points();
     for (const std::string& path : except) {
         std::erase(places, std::ranges::contains(places, path) ? path : parent_of(path));
@@ -325,14 +335,14 @@ Task<std::set<std::string>> Search::original_disks_on_machine(std::set<std::stri
 }
 
 // The named disk may be dead, unmounted, or an image from before the node had others.
-Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
-    Survey chosen;
-    chosen.sights = named;
-    const Sight& first = named.front();
+Task<Result<SearchResult>> DiskSearch::search_machine(std::vector<ScannedPath> named) {
+    SearchResult chosen;
+    chosen.scanned_paths = named;
+    const ScannedPath& first = named.front();
     const bool has_node = std::ranges::contains(first.names, "hamster.format");
     const auto hints = co_await hints_on_machine(has_node && !first.error ? &named : nullptr);
     for (const auto& [id, hint] : hints) {
-        Survey found = co_await follow(named, hint, Seats());
+        SearchResult found = co_await follow(named, hint, AttachedDisks());
         if (!found.record || found.has_moved || (has_node && first.node != found.node)) continue;
         if (chosen.record) {
             co_return fail(
@@ -346,35 +356,35 @@ Task<Result<Survey>> Search::search_machine(std::vector<Sight> named) {
     co_return chosen;
 }
 
-Task<Result<Survey>> Search::survey(std::optional<SetRecord> known, Seats held) {
-    std::vector<Sight> named = co_await look_at_all(options_->paths, held);
-    for (const Sight& sight : named) {
-        if (sight.drive && sight.error && sight.error->code == Code::kUnsupported)
-            co_return fail(*sight.error, sight.path);
+Task<Result<SearchResult>> DiskSearch::survey(std::optional<SetRecord> known, AttachedDisks held) {
+    std::vector<ScannedPath> named = co_await scan_paths(options_->paths, held);
+    for (const ScannedPath& scanned : named) {
+        if (scanned.drive && scanned.error && scanned.error->code == Code::kUnsupported)
+            co_return fail(*scanned.error, scanned.path);
     }
     if (known) co_return co_await follow(std::move(named), std::move(*known), std::move(held));
-    CO_TRY_ASSIGN(const Sight* const best, most_named(named));
+    CO_TRY_ASSIGN(const ScannedPath* const best, most_named(named));
     if (best == nullptr || !best->label) co_return co_await search_machine(std::move(named));
     const SetRecord first = best->label->record();
-    Survey found = co_await follow(std::move(named), first, Seats());
+    SearchResult found = co_await follow(std::move(named), first, AttachedDisks());
     if (!found.record || found.has_moved) co_return found;
-    const Numbers there = disks_among(found.sights, *found.record);
-    const bool can_start = suffices_to_start(*found.record, there);
+    const Numbers there = disks_among(found.scanned_paths, *found.record);
+    const bool can_start = is_start_quorum(*found.record, there);
     if (can_start && !may_have_later_disks(there)) co_return found;
-    auto hints = co_await hints_on_machine(can_start ? &found.sights : nullptr);
+    auto hints = co_await hints_on_machine(can_start ? &found.scanned_paths : nullptr);
     SetRecord hint = std::move(hints[first.set_id()]);
     if (!is_later(hint, found.record.value_or(first))) co_return found;
-    co_return co_await follow(std::move(found.sights), std::move(hint), Seats());
+    co_return co_await follow(std::move(found.scanned_paths), std::move(hint), AttachedDisks());
 }
 
 Task<std::vector<std::string>> locate_disks(runtime::Drives* drives, SetOptions options) {
-    Search search(drives, &options, true);
+    DiskSearch search(drives, &options, true);
     const auto surveyed = co_await search.survey(std::nullopt);
-    const Survey found = surveyed.value_or(Survey());
+    const SearchResult found = surveyed.value_or(SearchResult());
     std::vector<std::string> paths;
-    for (const Sight& sight : found.sights) {
-        if (found.record && identify(sight, *found.record, {}) != nullptr)
-            paths.push_back(sight.path);
+    for (const ScannedPath& scanned : found.scanned_paths) {
+        if (found.record && identify(scanned, *found.record, {}) != nullptr)
+            paths.push_back(scanned.path);
     }
     co_return paths;
 }

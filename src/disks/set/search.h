@@ -8,12 +8,12 @@
 #include <optional>
 
 #include "disks/disk_set.h"
-#include "disks/mirror/ledger.h"
+#include "disks/mirror/disk_quorum.h"
 
 namespace hamster::disks {
 
 // What was found at one path.
-struct Sight {
+struct ScannedPath {
     // Returns one name that shows that the directory is not empty, or "".
     [[nodiscard]] std::string content() const;
     [[nodiscard]] bool is_of(const proto::SetRecord& record) const {
@@ -30,8 +30,8 @@ struct Sight {
     std::uint64_t format = 0;
 };
 
-struct Survey {
-    std::vector<Sight> sights;               // the named paths first
+struct SearchResult {
+    std::vector<ScannedPath> scanned_paths;  // the named paths first
     std::optional<proto::SetRecord> record;  // the newest one
     base::NodeId node;
     // The record lists none of the configured paths. The disks may be copies, and the paths in the
@@ -41,24 +41,28 @@ struct Survey {
 
 // Returns the record's entry for the disk at this path, or null. A directory without a label
 // matches only if it has the node's identity and lies where that disk was.
-const Entry* identify(const Sight& sight, const proto::SetRecord& record, base::NodeId node);
+const Entry* identify(const ScannedPath& scanned, const proto::SetRecord& record,
+                      base::NodeId node);
 // Whether a label that describes the inode `then` lies in another file now.
 bool is_other_inode(const proto::FileBirth& then, const proto::FileBirth& now);
 // Explains to the operator why this path is not used as a disk.
-std::string why_no_disk(const Sight& sight, const proto::SetRecord& record);
+std::string why_no_disk(const ScannedPath& scanned, const proto::SetRecord& record);
 
-class Search {
+class DiskSearch {
   public:
-    // With `is_hasty` it uses short timeouts. It may then miss slow disks, and mistake an old image
-    // for the node, so a start must not set it.
-    Search(runtime::Drives* drives, const SetOptions* options, bool is_hasty = false)
-        : drives_(drives), options_(options), is_hasty_(is_hasty) {}
+    // With `is_quick_search` it uses short timeouts. It may then miss slow disks, and mistake an
+    // old image for the node, so a start must not set it.
+    DiskSearch(runtime::Drives* drives, const SetOptions* options, bool is_quick_search = false)
+        : drives_(drives), options_(options), is_quick_search_(is_quick_search) {}
 
     // `held`: drives that this process has locked. They are not opened again.
-    runtime::Task<Sight> look_at(std::string path, bool create = false, Seats held = {});
-    runtime::Task<std::vector<Sight>> look_at_all(std::vector<std::string> paths, Seats held = {});
+    runtime::Task<ScannedPath> scan_path(std::string path, bool create = false,
+                                         AttachedDisks held = {});
+    runtime::Task<std::vector<ScannedPath>> scan_paths(std::vector<std::string> paths,
+                                                       AttachedDisks held = {});
     // `known`: the record of this process, if it has one.
-    runtime::Task<Result<Survey>> survey(std::optional<proto::SetRecord> known, Seats held = {});
+    runtime::Task<Result<SearchResult>> survey(std::optional<proto::SetRecord> known,
+                                               AttachedDisks held = {});
     // Returns the device on which the directory lies, or would be created.
     runtime::Task<Result<runtime::Device>> device_of(std::string path);
     // The directories whose label remembers a named path, and is no copy such as a backup. The
@@ -73,17 +77,18 @@ class Search {
     };
 
     [[nodiscard]] bool knows_a_named_path(const proto::SetRecord& record) const;
-    runtime::Task<Survey> follow(std::vector<Sight> named, proto::SetRecord hint, Seats held);
+    runtime::Task<SearchResult> follow(std::vector<ScannedPath> named, proto::SetRecord hint,
+                                       AttachedDisks held);
     runtime::Task<std::vector<Hint>> hints_in(std::string place, bool is_brief);
     // Returns the newest record of each disk set on the machine, by the id of the set. `enough` is
     // what was found so far if the node can start with that, and null otherwise.
     runtime::Task<std::map<std::string, proto::SetRecord>> hints_on_machine(
-        const std::vector<Sight>* enough);
-    runtime::Task<Result<Survey>> search_machine(std::vector<Sight> named);
+        const std::vector<ScannedPath>* enough);
+    runtime::Task<Result<SearchResult>> search_machine(std::vector<ScannedPath> named);
 
     runtime::Drives* drives_;
     const SetOptions* options_;
-    bool is_hasty_;
+    bool is_quick_search_;
 };
 
 }  // namespace hamster::disks

@@ -8,10 +8,10 @@
 #include "base/planted.h"
 #include "base/reached.h"
 #include "disks/mirror/lineage.h"
-#include "disks/set/former.h"
-#include "disks/set/intake.h"
+#include "disks/set/enrollment.h"
+#include "disks/set/former_disks.h"
+#include "disks/set/label_renewal.h"
 #include "disks/set/read_only.h"
-#include "disks/set/renewal.h"
 
 namespace hamster::disks {
 
@@ -24,25 +24,25 @@ constexpr int kMostNamedPaths = 16;
 
 // A disk that has its label.
 struct Present {
-    SeatPtr seat;
+    AttachedDiskPtr attached_disk;
     proto::DiskLabel label;
 };
 
 bool was_copied(const Present& disk) {
-    return is_other_inode(disk.label.birth(), disk.seat->birth);
+    return is_other_inode(disk.label.birth(), disk.attached_disk->birth);
 }
 
-Task<Result<void>> start_unlabelled(SetParts* set, std::vector<Sight> sights) {
-    const Sight& first = sights.front();
-    for (const Sight& sight : std::span(sights).subspan(1)) {
+Task<Result<void>> start_unlabelled(SetState* set, std::vector<ScannedPath> scanned_paths) {
+    const ScannedPath& first = scanned_paths.front();
+    for (const ScannedPath& scanned : std::span(scanned_paths).subspan(1)) {
         // Such a one may have the label that says that the first is out of date.
-        const bool is_unread = sight.error && sight.error->code != Code::kNotFound;
-        if (is_unread || (first.node.is_zero() && !sight.node.is_zero())) {
+        const bool is_unread = scanned.error && scanned.error->code != Code::kNotFound;
+        if (is_unread || (first.node.is_zero() && !scanned.node.is_zero())) {
             co_return base::fail_with_advice(
                 Code::kInvalid, Reason::kPathUnreadable,
-                fmt::format("{}: {}", sight.path, why_no_disk(sight, {})));
+                fmt::format("{}: {}", scanned.path, why_no_disk(scanned, {})));
         }
-        set->unused.push_back({sight.path, why_no_disk(sight, {})});
+        set->unused.push_back({scanned.path, why_no_disk(scanned, {})});
     }
     CO_TRY(check_not_unmounted(set->options, first));
     auto drive = co_await set->drives->open(first.path, set->options.may_make);  // not guarded
@@ -61,44 +61,45 @@ Task<Result<void>> start_unlabelled(SetParts* set, std::vector<Sight> sights) {
                                    "not lead to the others: name them with -disks",
                                    first.path));
     }
-    auto seat = std::make_shared<Seat>();
-    seat->drive = std::move(*drive);
-    seat->number = 1;
-    seat->role = Role::kMirror;
+    auto attached_disk = std::make_shared<AttachedDisk>();
+    attached_disk->drive = std::move(*drive);
+    attached_disk->number = 1;
+    attached_disk->role = Role::kMirror;
     SetRecord record;
     record.add_disks()->set_number(1);
-    describe(*seat->drive, record.mutable_disks(0));
+    describe(*attached_disk->drive, record.mutable_disks(0));
     record.set_last_number(1);
     record.add_counted(1);
     record.add_mirrors(1);
     set->node = first.node;
-    set->ledger.resume(std::move(record));
-    set->ledger.seat(seat);
-    set->disk.place_store(seat);
+    set->quorum.resume(std::move(record));
+    set->quorum.attached_disk(attached_disk);
+    set->disk.place_store(attached_disk);
     co_return Result<void>{};
 }
 
 // Of two copies of a disk, a named one counts.
-Result<std::map<std::string, const Sight*>> sights_by_key(SetParts* set,
-                                                          const std::vector<Sight>& sights) {
-    const SetRecord& record = set->ledger.record();
-    std::map<std::string, const Sight*> found;
+Result<std::map<std::string, const ScannedPath*>> scanned_paths_by_key(
+    SetState* set, const std::vector<ScannedPath>& scanned_paths) {
+    const SetRecord& record = set->quorum.record();
+    std::map<std::string, const ScannedPath*> found;
     set->unused.clear();
-    for (const Sight& sight : sights) {
-        const bool is_named = std::ranges::contains(set->options.paths, sight.path);
-        const Entry* const entry = identify(sight, record, {});
+    for (const ScannedPath& scanned : scanned_paths) {
+        const bool is_named = std::ranges::contains(set->options.paths, scanned.path);
+        const Entry* const entry = identify(scanned, record, {});
         if (entry == nullptr) {
-            if (is_named) set->unused.push_back({sight.path, why_no_disk(sight, record)});
+            if (is_named) set->unused.push_back({scanned.path, why_no_disk(scanned, record)});
             continue;
         }
-        const Sight*& first = found[entry->key()];
-        if (first == nullptr) first = &sight;
-        if (first != &sight && is_named == std::ranges::contains(set->options.paths, first->path)) {
+        const ScannedPath*& first = found[entry->key()];
+        if (first == nullptr) first = &scanned;
+        if (first != &scanned &&
+            is_named == std::ranges::contains(set->options.paths, first->path)) {
             return fail(
                 Code::kInvalid,
                 fmt::format("{} and {} both have the label of disk d{}: one is a copy, or both are "
                             "the same directory. Take one away. Nothing has been changed",
-                            first->path, sight.path, entry->number()));
+                            first->path, scanned.path, entry->number()));
         }
     }
     return found;
@@ -111,10 +112,11 @@ bool is_current_mirror(const SetRecord& record, const Entry& entry, const proto:
            label.record().number() + 1 >= record.number() && !has_diverged(label.record(), record);
 }
 
-bool has_current_mirror(const SetRecord& record, const std::vector<Sight>& sights) {
-    return std::ranges::any_of(sights, [&record](const Sight& sight) {
-        const Entry* const entry = identify(sight, record, {});
-        return entry != nullptr && sight.label && is_current_mirror(record, *entry, *sight.label);
+bool has_current_mirror(const SetRecord& record, const std::vector<ScannedPath>& scanned_paths) {
+    return std::ranges::any_of(scanned_paths, [&record](const ScannedPath& scanned) {
+        const Entry* const entry = identify(scanned, record, {});
+        return entry != nullptr && scanned.label &&
+               is_current_mirror(record, *entry, *scanned.label);
     });
 }
 
@@ -129,68 +131,69 @@ Task<bool> surely_lacks_metadata(runtime::Disk* disk) {
 
 // Mirrors that `recover -lost-disks` has given up, and that are back while the node still has no
 // other metadata.
-Task<Numbers> returned_mirrors(std::vector<Sight> sights, SetRecord newest) {
+Task<Numbers> returned_mirrors(std::vector<ScannedPath> scanned_paths, SetRecord newest) {
     Numbers returned;
     if (newest.era() == 0) co_return returned;
     SetRecord before;
     bool has_mirror = false;
-    for (const Sight& sight : sights) {
-        const Entry* const entry = identify(sight, newest, {});
-        if (entry == nullptr || !sight.label) continue;
-        const proto::DiskLabel& label = *sight.label;
+    for (const ScannedPath& scanned : scanned_paths) {
+        const Entry* const entry = identify(scanned, newest, {});
+        if (entry == nullptr || !scanned.label) continue;
+        const proto::DiskLabel& label = *scanned.label;
         if (label.record().era() != newest.era()) {
             if (is_later(label.record(), before)) before = label.record();
         } else if (is_current_mirror(newest, *entry, label)) {
-            const bool lacks_it = co_await surely_lacks_metadata(&sight.drive->disk());
+            const bool lacks_it = co_await surely_lacks_metadata(&scanned.drive->disk());
             if (!lacks_it) co_return returned;
             has_mirror = true;
         }
     }
-    for (const Sight& sight : sights) {
-        const Entry* const entry = identify(sight, newest, {});
-        if (!has_mirror || entry == nullptr || !sight.label) continue;
-        if (sight.label->record().era() == before.era() &&
-            is_current_mirror(before, *entry, *sight.label))
+    for (const ScannedPath& scanned : scanned_paths) {
+        const Entry* const entry = identify(scanned, newest, {});
+        if (!has_mirror || entry == nullptr || !scanned.label) continue;
+        if (scanned.label->record().era() == before.era() &&
+            is_current_mirror(before, *entry, *scanned.label))
             returned.insert(entry->number());
     }
     co_return returned;
 }
 
 // `returned`: if there are any, these are the mirrors.
-Task<Result<std::vector<Present>>> seat_labelled(SetParts* set, std::vector<Sight> sights,
-                                                 bool has_run, Numbers returned) {
-    SetRecord record = set->ledger.record();
+Task<Result<std::vector<Present>>> attach_labelled(SetState* set,
+                                                   std::vector<ScannedPath> scanned_paths,
+                                                   bool has_run, Numbers returned) {
+    SetRecord record = set->quorum.record();
     for (const std::uint32_t number : returned) record.add_counted(number);  // nothing is set aside
     // Diverged metadata stays in place while it may be the best that a recovery can get.
-    if (!returned.empty() || !has_current_mirror(record, sights)) record.clear_runs();
-    CO_TRY_ASSIGN(const auto found, sights_by_key(set, sights));
+    if (!returned.empty() || !has_current_mirror(record, scanned_paths)) record.clear_runs();
+    CO_TRY_ASSIGN(const auto found, scanned_paths_by_key(set, scanned_paths));
     std::vector<Present> present;
     for (const Entry& entry : record.disks()) {
-        set->ledger.unseat(entry.key());
+        set->quorum.detach(entry.key());
         if (!found.contains(entry.key())) {
-            set->note_absence(entry, sights);
+            set->note_absence(entry, scanned_paths);
             continue;
         }
-        const Sight& sight = *found.at(entry.key());
-        auto seat = co_await seat_again(sight, entry, record);
-        if (!seat && seat.error().code == Code::kConflict && !has_run)
-            co_return std::unexpected(seat.error());
-        if (!seat) {
-            set->absences[entry.key()] = {seat.error().context, false};
+        const ScannedPath& scanned = *found.at(entry.key());
+        auto attached_disk = co_await reattach_disk(scanned, entry, record);
+        if (!attached_disk && attached_disk.error().code == Code::kConflict && !has_run)
+            co_return std::unexpected(attached_disk.error());
+        if (!attached_disk) {
+            set->absences[entry.key()] = {attached_disk.error().context, false};
             continue;
         }
-        present.push_back({*seat, sight.label.value_or(proto::DiskLabel())});
+        present.push_back({*attached_disk, scanned.label.value_or(proto::DiskLabel())});
         const bool is_current =
-            returned.empty() ? is_current_mirror(set->ledger.record(), entry, present.back().label)
+            returned.empty() ? is_current_mirror(set->quorum.record(), entry, present.back().label)
                              : returned.contains(entry.number());
-        if (is_current) (*seat)->role = Role::kMirror;
-        set->ledger.seat(*seat);
+        if (is_current) (*attached_disk)->role = Role::kMirror;
+        set->quorum.attached_disk(*attached_disk);
     }
     co_return present;
 }
 
-std::unexpected<Error> too_few_disks(SetParts* set) {
-    const SetRecord& record = set->ledger.record();
+std::unexpected<Error> too_few_disks(SetState* set) {
+    const SetRecord& record = set->quorum.record();
     std::string missing;
     for (const Entry& entry : record.disks()) {
         if (set->working(entry.key())) continue;
@@ -198,49 +201,51 @@ std::unexpected<Error> too_few_disks(SetParts* set) {
                                entry.serial().empty() ? "" : ", serial " + entry.serial(),
                                set->absences[entry.key()].why);
     }
-    const bool has_mirror = !set->ledger.seats(Role::kMirror).empty();
-    return base::fail_with_advice(Code::kPrecondition,
-                                  has_mirror ? Reason::kTooFewDisks : Reason::kNoCurrentMirror,
-                                  fmt::format("this node finds {} of its {} disks, and the "
-                                              "metadata there {} out of date. {}All data is kept",
-                                              set->ledger.seats().size(), record.disks_size(),
-                                              has_mirror ? "may be" : "is", missing));
+    const bool has_mirror = !set->quorum.attached_disks(Role::kMirror).empty();
+    return base::fail_with_advice(
+        Code::kPrecondition, has_mirror ? Reason::kTooFewDisks : Reason::kNoCurrentMirror,
+        fmt::format("this node finds {} of its {} disks, and the "
+                    "metadata there {} out of date. {}All data is kept",
+                    set->quorum.attached_disks().size(), record.disks_size(),
+                    has_mirror ? "may be" : "is", missing));
 }
 
 // The record gets a higher `era`, which outranks any record on the absent disks. They count for the
 // quorum again when they are back.
-Task<Result<void>> accept_what_is_left(SetParts* set) {
-    auto ranked = co_await rank_mirrors(set->ledger.seats());
-    std::ranges::stable_partition(ranked, &Standing::has_log);
+Task<Result<void>> accept_what_is_left(SetState* set) {
+    auto ranked = co_await rank_mirrors(set->quorum.attached_disks());
+    std::ranges::stable_partition(ranked, &MirrorProgress::has_log);
     if (ranked.empty()) co_return fail(Code::kIo, "no disk of this node can be read");
-    if (set->ledger.seats(Role::kMirror).empty()) ranked.front().seat->role = Role::kMirror;
-    SetRecord record = set->ledger.record();
+    if (set->quorum.attached_disks(Role::kMirror).empty())
+        ranked.front().attached_disk->role = Role::kMirror;
+    SetRecord record = set->quorum.record();
     record.set_era(std::max(record.era() + 1, set->process->clock.unix_ms()));
     record.set_may_be_stale(true);
-    const Numbers there = numbers_of(set->ledger.seats());
-    const Numbers mirrors = numbers_of(set->ledger.seats(Role::kMirror));
+    const Numbers there = numbers_of(set->quorum.attached_disks());
+    const Numbers mirrors = numbers_of(set->quorum.attached_disks(Role::kMirror));
     record.mutable_counted()->Assign(there.begin(), there.end());
     record.clear_counted_before();
     record.mutable_mirrors()->Assign(mirrors.begin(), mirrors.end());
-    set->ledger.resume(std::move(record));
+    set->quorum.resume(std::move(record));
     co_return Result<void>{};
 }
 
-Task<void> believe_first_log(Ledger* ledger) {
-    auto ranked = co_await rank_mirrors(ledger->seats());
-    std::ranges::sort(
-        ranked, {}, [](const Standing& one) { return std::pair(!one.has_log, one.seat->number); });
-    for (const Standing& one : ranked)
-        one.seat->role = &one == ranked.data() ? Role::kMirror : Role::kNone;
+Task<void> believe_first_log(DiskQuorum* quorum) {
+    auto ranked = co_await rank_mirrors(quorum->attached_disks());
+    std::ranges::sort(ranked, {}, [](const MirrorProgress& one) {
+        return std::pair(!one.has_log, one.attached_disk->number);
+    });
+    for (const MirrorProgress& one : ranked)
+        one.attached_disk->role = &one == ranked.data() ? Role::kMirror : Role::kNone;
 }
 
 // Why the store in the fast directory does not belong to the log on the disks. Empty: it does.
-Task<std::string_view> why_fast_store_misfits(SetParts* set, bool is_copy) {
-    const SetRecord record = set->ledger.record();
+Task<std::string_view> why_fast_store_misfits(SetState* set, bool is_copy) {
+    const SetRecord record = set->quorum.record();
     if (set->options.fast_dir.empty() || record.store_key() != record.set_id()) co_return "";
-    const Sight sight = co_await set->search.look_at(set->options.fast_dir);
-    if (!sight.label || !sight.is_of(record)) co_return "";
-    const SetRecord& its = sight.label->record();
+    const ScannedPath scanned = co_await set->search.scan_path(set->options.fast_dir);
+    if (!scanned.label || !scanned.is_of(record)) co_return "";
+    const SetRecord& its = scanned.label->record();
     const bool is_ahead = is_later(its, record) || has_diverged(its, record);
     if (!record.may_be_stale()) {
         if (its.era() < record.era()) co_return "were recovered without";
@@ -249,14 +254,14 @@ Task<std::string_view> why_fast_store_misfits(SetParts* set, bool is_copy) {
     }
     // The current mirrors may be lost, and then the store is all that is left of their changes.
     // That is no reason to prefer it to disks that come from a backup.
-    const Seats mirrors = set->ledger.seats(Role::kMirror);
+    const AttachedDisks mirrors = set->quorum.attached_disks(Role::kMirror);
     if (!is_copy || mirrors.empty() || its.number() <= record.number()) co_return "";
     const bool is_only_metadata = co_await surely_lacks_metadata(mirrors.front()->disk());
     co_return is_only_metadata ? "" : "are older than";
 }
 
 // One disk that was copied to a new drive does not make the node a copy.
-Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> present,
+Task<Result<void>> write_first_records(SetState* set, std::vector<Present> present,
                                        bool has_moved) {
     const bool is_copy = 2 * std::ranges::count_if(present, was_copied) > std::ssize(present);
     const std::string_view misfit = co_await why_fast_store_misfits(set, is_copy);
@@ -267,13 +272,13 @@ Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> prese
     }
     // A label forgets that it is a copy only together with a record that knows it.
     const auto swap_births = [&present] {
-        for (Present& disk : present) disk.seat->birth.Swap(disk.label.mutable_birth());
+        for (Present& disk : present) disk.attached_disk->birth.Swap(disk.label.mutable_birth());
     };
     swap_births();
-    auto repeated = co_await set->ledger.repeat();
+    auto repeated = co_await set->quorum.repeat();
     swap_births();
     CO_TRY(repeated);
-    Ledger::Change how = [&](SetRecord* record) {
+    DiskQuorum::Change how = [&](SetRecord* record) {
         if (is_copy) *record->mutable_birth() = new_birth(&set->process->random);
         if (drops_store) record->clear_store_key();
         if (has_moved) {
@@ -286,21 +291,22 @@ Task<Result<void>> write_first_records(SetParts* set, std::vector<Present> prese
         if (record->named_size() >= kMostNamedPaths) record->mutable_named()->RemoveLast();
         record->add_named(first);
     };
-    co_return co_await set->ledger.change(std::move(how));
+    co_return co_await set->quorum.change(std::move(how));
 }
 
 // A file system that has gone read-only shows its label, and fails only here.
-Task<Result<void>> write_to_enough(SetParts* set, std::vector<Present> present, bool has_moved,
+Task<Result<void>> write_to_enough(SetState* set, std::vector<Present> present, bool has_moved,
                                    bool may_accept) {
     auto done = co_await write_first_records(set, present, has_moved);
-    const Ledger& ledger = set->ledger;
-    if (done || ledger.seats(Role::kMirror).empty() ||
-        suffices_to_write(ledger.record(), numbers_of(ledger.seats())))
+    const DiskQuorum& quorum = set->quorum;
+    if (done || quorum.attached_disks(Role::kMirror).empty() ||
+        is_write_quorum(quorum.record(), numbers_of(quorum.attached_disks())))
         co_return done;
     base::reached("disks.too-few-writable-at-start");
     for (const Present& disk : present) {
-        if (!disk.seat->works())
-            set->absences[disk.seat->key] = {disk.seat->drive->why_cut_off(), false};
+        if (!disk.attached_disk->works())
+            set->absences[disk.attached_disk->key] = {disk.attached_disk->drive->why_cut_off(),
+                                                      false};
     }
     if (!may_accept) co_return too_few_disks(set);
     done = co_await accept_what_is_left(set);
@@ -308,82 +314,89 @@ Task<Result<void>> write_to_enough(SetParts* set, std::vector<Present> present, 
     co_return co_await write_first_records(set, std::move(present), has_moved);
 }
 
-// Without a current mirror, seat_labelled() leaves diverged metadata in place. A recovery goes on
+// Without a current mirror, attach_labelled() leaves diverged metadata in place. A recovery goes on
 // with the best copy, and would overwrite the others.
-Task<Result<void>> set_aside_unchosen(SetParts* set, std::vector<Sight> sights) {
-    auto ranked = co_await rank_mirrors(set->ledger.seats());
-    std::ranges::stable_partition(ranked, &Standing::has_log);
-    const bool has_mirror = !set->ledger.seats(Role::kMirror).empty();
-    for (const Standing& one : ranked) {
-        const bool is_chosen = has_mirror ? one.seat->role == Role::kMirror : &one == ranked.data();
-        const auto sight = std::ranges::find(sights, one.seat->drive, &Sight::drive);
-        if (is_chosen || !one.has_log || sight == sights.end()) continue;
-        if (!has_diverged(sight->label.value_or(proto::DiskLabel()).record(), set->ledger.record()))
+Task<Result<void>> set_aside_unchosen(SetState* set, std::vector<ScannedPath> scanned_paths) {
+    auto ranked = co_await rank_mirrors(set->quorum.attached_disks());
+    std::ranges::stable_partition(ranked, &MirrorProgress::has_log);
+    const bool has_mirror = !set->quorum.attached_disks(Role::kMirror).empty();
+    for (const MirrorProgress& one : ranked) {
+        const bool is_chosen =
+            has_mirror ? one.attached_disk->role == Role::kMirror : &one == ranked.data();
+        const auto scanned =
+            std::ranges::find(scanned_paths, one.attached_disk->drive, &ScannedPath::drive);
+        if (is_chosen || !one.has_log || scanned == scanned_paths.end()) continue;
+        if (!has_diverged(scanned->label.value_or(proto::DiskLabel()).record(),
+                          set->quorum.record()))
             continue;
-        const auto kept = co_await keep_other_history(*sight);
+        const auto kept = co_await keep_other_history(*scanned);
         if (!kept && kept.error().reason != Reason::kReadOnlyFileSystem) co_return kept;
     }
     co_return Result<void>{};
 }
 
-Task<Result<void>> start_labelled(SetParts* set, Survey found, SetRecord newest) {
-    Ledger& ledger = set->ledger;
-    const bool has_run = ledger.has_labels();
-    ledger.resume(newest);
+Task<Result<void>> start_labelled(SetState* set, SearchResult found, SetRecord newest) {
+    DiskQuorum& quorum = set->quorum;
+    const bool has_run = quorum.has_labels();
+    quorum.resume(newest);
     if (!found.node.is_zero()) set->node = found.node;
     Numbers returned;
-    if (!has_run) returned = co_await returned_mirrors(found.sights, newest);
-    CO_TRY_ASSIGN(auto present, co_await seat_labelled(set, found.sights, has_run, returned));
+    if (!has_run) returned = co_await returned_mirrors(found.scanned_paths, newest);
+    CO_TRY_ASSIGN(auto present,
+                  co_await attach_labelled(set, found.scanned_paths, has_run, returned));
     // Half of the disks suffice for a record of this process: had another process started since, it
     // would have left its record on at least one of them.
-    const Numbers there = numbers_of(ledger.seats());
-    const bool are_enough = ledger.has_written(newest) ? suffices_to_write(newest, there)
-                                                       : suffices_to_start(newest, there);
+    const Numbers there = numbers_of(quorum.attached_disks());
+    const bool are_enough = quorum.has_written(newest) ? is_write_quorum(newest, there)
+                                                       : is_start_quorum(newest, there);
     Result<void> done;
     const bool is_recovery = set->options.accepts_too_few && !has_run;
     if (const std::optional<NewDisk> next = set->options.replacement; next && is_recovery) {
-        const Sight sight = co_await set->search.look_at(next->path);
-        if (identify(sight, newest, set->node) == nullptr)
-            done = co_await check_new_disk(set, *next, sight);
+        const ScannedPath scanned = co_await set->search.scan_path(next->path);
+        if (identify(scanned, newest, set->node) == nullptr)
+            done = co_await check_new_disk(set, *next, scanned);
         CO_TRY(done);
     }
-    if (is_recovery || !returned.empty()) done = co_await set_aside_unchosen(set, found.sights);
+    if (is_recovery || !returned.empty())
+        done = co_await set_aside_unchosen(set, found.scanned_paths);
     CO_TRY(done);
     if (are_enough || is_recovery) done = co_await replace_read_only_mirrors(set, is_recovery);
     CO_TRY(done);
-    const bool are_too_few = !are_enough || ledger.seats(Role::kMirror).empty();
+    const bool are_too_few = !are_enough || quorum.attached_disks(Role::kMirror).empty();
     if (are_too_few && !is_recovery) co_return too_few_disks(set);
     if (are_too_few || !returned.empty()) done = co_await accept_what_is_left(set);
-    if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&ledger);
+    if (base::planted(base::Bug::kStaleMirror)) co_await believe_first_log(&quorum);
     if (done)
         done = co_await write_to_enough(set, std::move(present), found.has_moved, is_recovery);
-    const std::string store = ledger.record().store_key();
+    const std::string store = quorum.record().store_key();
     const bool lacks_store = !set->working(store) && store != newest.set_id();
-    if (done) done = co_await set->resync.level_mirrors(lacks_store);
+    if (done) done = co_await set->resync.sync_mirrors(lacks_store);
     CO_TRY(done);
     if (!has_run) co_await renew_label_files(set);
-    for (const Sight& sight : found.sights) {
-        const Entry* const entry = identify(sight, ledger.record(), set->node);
-        if (sight.label || entry == nullptr || set->working(entry->key())) continue;
-        (void)co_await take_back(set, sight, *entry);  // or it stays out
+    for (const ScannedPath& scanned : found.scanned_paths) {
+        const Entry* const entry = identify(scanned, quorum.record(), set->node);
+        if (scanned.label || entry == nullptr || set->working(entry->key())) continue;
+        (void)co_await reattach(set, scanned, *entry);  // or it stays out
     }
     co_return done;
 }
 
 }  // namespace
 
-Task<Result<void>> start_set(SetParts* set) {
+Task<Result<void>> start_set(SetState* set) {
     std::optional<SetRecord> newest;
-    if (set->ledger.has_labels()) newest = set->ledger.record();
-    CO_TRY_ASSIGN(Survey found, co_await set->search.survey(newest, set->ledger.seats()));
+    if (set->quorum.has_labels()) newest = set->quorum.record();
+    CO_TRY_ASSIGN(SearchResult found,
+                  co_await set->search.survey(newest, set->quorum.attached_disks()));
     if (found.record && (!newest || is_later(*found.record, *newest))) newest = found.record;
     if (newest) co_return co_await start_labelled(set, std::move(found), std::move(*newest));
-    found.sights.resize(set->options.paths.size());
-    const bool has_node = std::ranges::contains(found.sights.front().names, "hamster.format");
-    const bool has_several = found.sights.size() > 1 || !set->options.fast_dir.empty();
+    found.scanned_paths.resize(set->options.paths.size());
+    const bool has_node =
+        std::ranges::contains(found.scanned_paths.front().names, "hamster.format");
+    const bool has_several = found.scanned_paths.size() > 1 || !set->options.fast_dir.empty();
     const bool is_new = set->options.may_make && !has_node && has_several;
-    auto starting = is_new ? found_set(set, std::move(found.sights))
-                           : start_unlabelled(set, std::move(found.sights));
+    auto starting = is_new ? create_set(set, std::move(found.scanned_paths))
+                           : start_unlabelled(set, std::move(found.scanned_paths));
     co_return co_await std::move(starting);
 }
 

@@ -4,11 +4,11 @@
 // on the control loop, and fails as DiskSet::open() describes.
 #pragma once
 
-#include "disks/set/parts.h"
+#include "disks/set/set_state.h"
 
 namespace hamster::disks {
 
 // Also restarts a set that has been running and has lost too many disks.
-runtime::Task<Result<void>> start_set(SetParts* set);
+runtime::Task<Result<void>> start_set(SetState* set);
 
 }  // namespace hamster::disks

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/summed.h"
+#include "base/file_checksum.h"
 #include "disks/disk_set.h"
 #include "proto/cluster.pb.h"
 #include "runtime/sim/volume.h"
@@ -19,7 +19,7 @@ inline std::string path_of(std::uint32_t number) { return fmt::format("/mnt/d{}"
 
 inline Task<bool> has_its_sum(runtime::Disk* disk, std::string path) {
     const auto text = co_await runtime::read_file(disk, std::move(path), 1 << 20);
-    co_return text&& base::without_sum(*text);
+    co_return text&& base::verify_and_strip_checksum(*text);
 }
 
 template <class T>
@@ -118,8 +118,8 @@ struct SetScene {
         }
         co_return Result<void>{};
     }
-    Task<Result<void>> tend() {
-        co_await set->tend();
+    Task<Result<void>> maintain() {
+        co_await set->maintain();
         co_return Result<void>{};
     }
     // All at once.
@@ -127,12 +127,12 @@ struct SetScene {
         std::vector<Task<Result<void>>> tasks;
         tasks.push_back(append(5 * count));
         tasks.push_back(rewrite(count));
-        tasks.push_back(tend());
+        tasks.push_back(maintain());
         const auto results = co_await runtime::when_all(std::move(tasks));
         for (const auto& result : results) {
             if (!result) co_return result;
         }
-        co_return co_await tend();
+        co_return co_await maintain();
     }
     Task<Result<void>> reopen() {
         if (log) co_await log->stop();

@@ -71,7 +71,7 @@ class FileBuilder {
     // It sets `first`, `last` and `public_key` itself.
     explicit FileBuilder(FileHead head);
 
-    // The record must be normalized (meta::make_regular()), and have the next sequence number.
+    // The record must be normalized (meta::normalize_record()), and have the next sequence number.
     void add(const proto::FeedRecord& record);
     [[nodiscard]] bool is_full() const { return lines_.size() >= kFullAuditFileBytes; }
     [[nodiscard]] std::uint64_t last() const { return head_.last; }

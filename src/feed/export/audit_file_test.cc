@@ -167,7 +167,7 @@ TEST(AuditFile, TheLongestRecordStillFits) {
         FeedRecord::GetReflection()->SetString(&record, message.field(i),
                                                std::string(2 * meta::kMaxRecordTextBytes, '\1'));
     }
-    meta::make_regular(&record);
+    meta::normalize_record(&record);
     FileBuilder file = new_file();
     file.add(record);
     const std::string bytes = file.sign(zero_key()).bytes;

@@ -11,7 +11,7 @@ bool is_write_of_export(const proto::FeedRecord& record) {
            (record.retention() != proto::RETENTION_NONE && is_audit_file_name(record.key()));
 }
 
-Result<bool> is_pressing(const meta::View& view, const meta::FeedBacklog& backlog) {
+Result<bool> is_backlog_urgent(const meta::View& view, const meta::FeedBacklog& backlog) {
     TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
     return backlog.feed_bytes >= meta::feed_limits(settings).bytes / 4;
 }
@@ -26,7 +26,7 @@ Result<meta::FeedBacklog> export_backlog(const meta::View& view, const proto::Fe
         if (!read) return backlog;
         const std::optional<meta::FeedEntry>& entry = *read;
         if (!entry) {
-            TRY_ASSIGN(const bool presses, is_pressing(view, backlog));
+            TRY_ASSIGN(const bool presses, is_backlog_urgent(view, backlog));
             return presses ? backlog : meta::FeedBacklog();
         }
         TRY_ASSIGN(const meta::View::Times times, view.times());

@@ -24,6 +24,6 @@ bool is_write_of_export(const proto::FeedRecord& record);
 Result<meta::FeedBacklog> export_backlog(const meta::View& view, const proto::FeedTarget& target,
                                          const proto::FeedCursor& cursor);
 // Whether the backlog fills so much of the feed that the export should not wait for its next round.
-Result<bool> is_pressing(const meta::View& view, const meta::FeedBacklog& backlog);
+Result<bool> is_backlog_urgent(const meta::View& view, const meta::FeedBacklog& backlog);
 
 }  // namespace hamster::feed

@@ -114,7 +114,7 @@ Result<std::shared_ptr<Destination>> Destinations::open(const proto::FeedTarget&
     if (!seed) return fail(Code::kCorrupt, "the signing key of the audit export is damaged");
     std::optional<s3client::Store> store;
     if (!target.url().empty()) {
-        TRY(jobs::pass_outlet(context_->outlet));
+        TRY(jobs::check_egress_gate(context_->egress_gate));
         const proto::AuditExport& to = target.audit_export();
         TRY_ASSIGN(const http::Url url, http::parse_url(target.url()));
         store = s3client::Store{url.origin,

@@ -9,8 +9,8 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "feed/export/backlog.h"
-#include "feed/export/held_back.h"
 #include "feed/export/next_file.h"
+#include "feed/export/unsent_records.h"
 #include "meta/schema/feed.h"
 
 namespace hamster::feed {
@@ -53,7 +53,7 @@ void Exporter::start() {
                     .step = [this](jobs::Job* job) { return stream_.step(job); }};
     jobs_.push_back(context_->group->add(spec));
     spec.subject = "feed";
-    spec.who = jobs::Who::kLeader;
+    spec.who = jobs::RunsOn::kLeader;
     spec.first_after = spec.every;
     spec.step = [this](jobs::Job* job) { return step(job); };
     jobs_.push_back(context_->group->add(std::move(spec)));
@@ -81,8 +81,8 @@ Task<void> Exporter::finish() {
     destinations_.abort();
 }
 
-Task<Result<proto::ObjectLock>> Exporter::try_out(proto::FeedTarget* target,
-                                                  proto::TargetSecrets secrets) {
+Task<Result<proto::ObjectLock>> Exporter::test_destination(proto::FeedTarget* target,
+                                                           proto::TargetSecrets secrets) {
     proto::AuditExport& to = *target->mutable_audit_export();
     bool may_take_region = !target->url().empty() && to.region().empty();
     if (may_take_region) to.set_region(s3::SigningIdentity().region);
@@ -101,10 +101,10 @@ Task<Result<proto::ObjectLock>> Exporter::try_out(proto::FeedTarget* target,
     }
 }
 
-Task<Result<void>> Exporter::take_leave(proto::FeedTarget target, proto::FeedCursor cursor) {
+Task<Result<void>> Exporter::write_final_files(proto::FeedTarget target, proto::FeedCursor cursor) {
     // So that this node has the record of the change.
     CO_TRY(co_await context_->metadata->view());
-    const Time deadline = context_->control->clock.now() + kLastFilePatience;
+    const Time deadline = context_->control->clock.now() + kLastFileTimeout;
     GoesOn is_in_time = [this, deadline](std::uint64_t) {
         return context_->control->clock.now() < deadline;
     };
@@ -142,7 +142,7 @@ Task<Result<void>> Exporter::write_feed(proto::FeedTarget target, proto::FeedCur
                                                      runtime::WorkKind::kComputes));
         if (!file) break;
         done_to = file->last;
-        const Time until = std::min(deadline, context_->control->clock.now() + kFilePatience);
+        const Time until = std::min(deadline, context_->control->clock.now() + kFileTimeout);
         CO_TRY(co_await destination->write(std::move(file->name), std::move(file->bytes), until));
         counters_.files->add();
         CO_TRY(co_await move_cursor(cursor.begun(), done_to, ""));
@@ -185,14 +185,14 @@ jobs::Step Exporter::write_if_due(jobs::Job* job) {
     std::optional<meta::View> view = context_->metadata->here();
     CO_TRY_ASSIGN(proto::FeedTarget target, export_that_is_on(*view));
     if (!target.has_audit_export()) co_return jobs::Next::idle();
-    if (is_export_held_back(*context_)) co_return jobs::waits_for_outlet();
+    if (is_export_held_back(*context_)) co_return jobs::waits_for_egress_gate();
     if (std::exchange(tried_secrets_, target.sealed_secrets()) != target.sealed_secrets()) {
         next_round_at_ = {};
     }
     CO_TRY_ASSIGN(const auto found, meta::feed_cursor(*view, meta::kAuditExport));
     proto::FeedCursor cursor = found.value_or(proto::FeedCursor());
     CO_TRY_ASSIGN(const meta::FeedBacklog backlog, export_backlog(*view, target, cursor));
-    CO_TRY_ASSIGN(const bool presses, is_pressing(*view, backlog));
+    CO_TRY_ASSIGN(const bool presses, is_backlog_urgent(*view, backlog));
     view.reset();  // a round can take long
     // An earlier leader may have left an error behind.
     if (backlog.records == 0 && cursor.error().empty()) co_return jobs::Next::idle();

@@ -35,12 +35,13 @@ class Exporter {
 
     // Tests a destination by writing a small file, and returns the retention that protects it. If
     // `target` has no region, it gets the one that the store names. `target` must outlive the task.
-    runtime::Task<Result<proto::ObjectLock>> try_out(proto::FeedTarget* target,
-                                                     proto::TargetSecrets secrets);
+    runtime::Task<Result<proto::ObjectLock>> test_destination(proto::FeedTarget* target,
+                                                              proto::TargetSecrets secrets);
     // Writes the remaining records to a destination that has just been replaced or turned off, so
     // that its last file shows who did that. Pass both arguments as they were before the change.
     // Runs on any node.
-    runtime::Task<Result<void>> take_leave(proto::FeedTarget target, proto::FeedCursor cursor);
+    runtime::Task<Result<void>> write_final_files(proto::FeedTarget target,
+                                                  proto::FeedCursor cursor);
 
     // Why this node cannot write its own stream; empty: it can.
     [[nodiscard]] const std::string& stream_error() const { return stream_.error(); }

@@ -94,8 +94,8 @@ std::expected<ChainedRecord, Finding> next_record(AuditLines& lines, const FileH
     return found(kChanged, "was changed");
 }
 
-std::expected<SoundFile, Finding> read_records(AuditLines& lines, const FileHead& head) {
-    SoundFile file{.head = head};
+std::expected<VerifiedFile, Finding> read_records(AuditLines& lines, const FileHead& head) {
+    VerifiedFile file{.head = head};
     for (std::uint64_t sequence = head.first; sequence <= head.last; ++sequence) {
         const std::string_view before =
             file.chains.empty() ? head.chain_before : file.chains.back();
@@ -140,8 +140,8 @@ std::string_view name_of(Finding::Kind kind) {
     return kNames[std::to_underlying(kind)];
 }
 
-std::expected<SoundFile, Finding> check_file(std::string_view bytes,
-                                             std::span<const std::string> keys) {
+std::expected<VerifiedFile, Finding> check_file(std::string_view bytes,
+                                                std::span<const std::string> keys) {
     using enum Finding::Kind;
     AuditLines lines(bytes);
     if (const std::string_view trace = trace_of_editor(bytes); !trace.empty()) {

@@ -47,7 +47,7 @@ struct Finding {
 std::string_view name_of(Finding::Kind kind);
 
 // A file that has passed the check.
-struct SoundFile {
+struct VerifiedFile {
     FileHead head = {};
     std::vector<std::string> chains = {};  // of each record
     std::uint64_t first_ms = 0;
@@ -55,7 +55,7 @@ struct SoundFile {
 };
 
 // `keys` are the trusted public keys. If there are none, the key that the file names is trusted.
-std::expected<SoundFile, Finding> check_file(std::string_view bytes,
-                                             std::span<const std::string> keys);
+std::expected<VerifiedFile, Finding> check_file(std::string_view bytes,
+                                                std::span<const std::string> keys);
 
 }  // namespace hamster::feed

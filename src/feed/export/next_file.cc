@@ -39,7 +39,7 @@ void declare_leaps(const proto::Recoveries& recoveries, std::uint64_t from, std:
                    FileHead* head) {
     head->gap_records = meta::records_between(recoveries, from, first);
     if (head->gap_records > 0) head->gap_from = from;
-    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
+    for (const proto::Recovery& recovery : meta::feed_jumps(recoveries)) {
         if (recovery.feed_next() < from || recovery.feed_next() > first) continue;
         head->undone_from = recovery.feed_end();
         head->resumed_at = recovery.feed_next();

@@ -28,7 +28,7 @@ class StreamRun {
   public:
     StreamRun(const base::ClusterId& cluster, std::string node, std::string run);
 
-    // The records must be normalized (meta::make_regular()).
+    // The records must be normalized (meta::normalize_record()).
     void add(std::vector<proto::FeedRecord> records);
     [[nodiscard]] std::size_t waiting() const { return records_.size(); }
     // Call it only while records are waiting.

@@ -96,8 +96,8 @@ Task<s3client::Outcome<>> put_into_own_bucket(const Context* context, s3client::
     const auto mode = s3::ops::compression_in(access);
     if (!mode) co_return as_store_says(mode.error());
     BodyInMemory source(put.body);
-    const std::optional<keys::Sealer>& sealer = encryption->sealer;
-    const keys::Sealer* const sealed_by = sealer ? &*sealer : nullptr;
+    const std::optional<keys::SealingKey>& sealing_key = encryption->sealing_key;
+    const keys::SealingKey* const sealed_by = sealing_key ? &*sealing_key : nullptr;
     auto body = co_await context->objects->store(&source, put.body.size(), sealed_by, *mode);
     if (!body) co_return as_store_says(body.error());
 

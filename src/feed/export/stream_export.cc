@@ -5,7 +5,7 @@
 
 #include "base/encoding.h"
 #include "base/log.h"
-#include "feed/export/held_back.h"
+#include "feed/export/unsent_records.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed_targets.h"
 
@@ -81,8 +81,8 @@ Task<Result<void>> StreamExport::write_batch(runtime::Micros patience, jobs::Job
 
 Task<Result<void>> StreamExport::write_all() {
     const bool has_older_batch = run_->records.waiting() > 0;
-    auto written = co_await write_batch(kLastFilePatience);
-    if (written && has_older_batch) written = co_await write_batch(kLastFilePatience);
+    auto written = co_await write_batch(kLastFileTimeout);
+    if (written && has_older_batch) written = co_await write_batch(kLastFileTimeout);
     co_return written;
 }
 
@@ -101,7 +101,7 @@ Task<void> StreamExport::flush() {
 }
 
 jobs::Step StreamExport::write_if_due(jobs::Job* job) {
-    if (is_export_held_back(*context_)) co_return jobs::waits_for_outlet();
+    if (is_export_held_back(*context_)) co_return jobs::waits_for_egress_gate();
     CO_TRY(co_await follow_target());
     if (!run_ || !has_records()) co_return jobs::Next::idle();
     runtime::Clock* const clock = &context_->control->clock;
@@ -111,7 +111,7 @@ jobs::Step StreamExport::write_if_due(jobs::Job* job) {
     }
     next_file_at_ = {};
     job->wait_for("");
-    CO_TRY(co_await write_batch(kFilePatience, job));
+    CO_TRY(co_await write_batch(kFileTimeout, job));
     next_file_at_ =
         clock->now() + std::chrono::milliseconds(context_->options.node_stream_every_ms);
     job->report({});

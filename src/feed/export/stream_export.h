@@ -28,7 +28,7 @@ class StreamExport {
     struct Run {
         std::shared_ptr<Destination> destination;
         StreamRun records;
-        bool has_unsent = false;  // `records` begin with those of held_back.h
+        bool has_unsent = false;  // `records` begin with those of unsent_records.h
     };
     // Makes `run_` fit the export as this node knows it.
     runtime::Task<Result<void>> follow_target();

@@ -112,7 +112,7 @@ void Verifier::check(std::string name, std::string_view bytes) {
 }
 
 // `file` is the last one of `stream`.
-void Verifier::compare(Stream& stream, const SoundFile& file) {
+void Verifier::compare(Stream& stream, const VerifiedFile& file) {
     bool has_conflict = false;
     const auto claim = [&](std::uint64_t sequence, Claim& known, const std::string& chain) {
         if (known.chain.empty()) known = {chain, stream.files.size() - 1};

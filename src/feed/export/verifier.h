@@ -80,7 +80,7 @@ class Verifier {
         std::vector<Damaged> damaged;
     };
     Stream& stream_of(const FileHead& head);
-    void compare(Stream& stream, const SoundFile& file);
+    void compare(Stream& stream, const VerifiedFile& file);
     void note_damaged(std::string_view bytes);
     void report_hole(const Stream& stream, const File& behind, std::uint64_t first,
                      std::uint64_t last);

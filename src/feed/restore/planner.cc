@@ -57,7 +57,7 @@ RestorePlanner::RestorePlanner(const BucketMoment& moment, RestoreLimits limits)
     : moment_(moment), limits_(limits), removals_(moment, limits.removed_bytes) {}
 
 Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
-                                                        meta::PastWalk* walk,
+                                                        meta::PointInTimeWalk* walk,
                                                         const std::string& key,
                                                         const Removal* removal) {
     const auto made_ms = [this](const proto::Version& version) {
@@ -110,7 +110,7 @@ Result<std::optional<PlannedKey>> RestorePlanner::judge(const meta::View& view,
 Result<RestorePage> RestorePlanner::plan_keys(const meta::View& view, const std::string& after,
                                               const std::string& began) {
     RestorePage page{.done_to = after};
-    meta::PastWalk walk(&view, moment_.bucket, moment_.prefix);
+    meta::PointInTimeWalk walk(&view, moment_.bucket, moment_.prefix);
     if (!after.empty()) walk.skip_key(after);
     auto removed = removals_.by_key().upper_bound(after);
     const std::optional<std::string>& known_before = removals_.before();

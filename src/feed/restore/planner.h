@@ -15,7 +15,7 @@
 
 #include "feed/options.h"
 #include "feed/restore/removals.h"
-#include "meta/view/past_walk.h"
+#include "meta/view/point_in_time_walk.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::feed {
@@ -60,7 +60,7 @@ class RestorePlanner {
 
   private:
     // nullopt: it is as it was. `walk` is null if the key has no version any more.
-    Result<std::optional<PlannedKey>> judge(const meta::View& view, meta::PastWalk* walk,
+    Result<std::optional<PlannedKey>> judge(const meta::View& view, meta::PointInTimeWalk* walk,
                                             const std::string& key, const Removal* removal);
     Result<RestorePage> plan_keys(const meta::View& view, const std::string& after,
                                   const std::string& began);

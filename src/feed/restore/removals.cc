@@ -51,7 +51,7 @@ Result<std::uint64_t> Removals::first_to_read(const meta::View& view, const prot
     }
     // The changes between these two times were given up, with their records.
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
+    for (const proto::Recovery& recovery : meta::feed_jumps(recoveries)) {
         if (dates().date_of(recovery.state_ms()) < moment_.at_ms)
             note_unknown_before(dates().date_of(recovery.at_ms()));
     }

@@ -19,8 +19,8 @@ namespace {
 // Each of these has a planner, with its memory.
 constexpr std::size_t kRestoresAtOnce = 4;
 constexpr std::size_t kPreviewsAtOnce = 2;
-constexpr std::size_t kRestingPreviews = 4;
-constexpr auto kPreviewRests = std::chrono::minutes(1);
+constexpr std::size_t kCachedPreviews = 4;
+constexpr auto kPreviewCacheTime = std::chrono::minutes(1);
 constexpr RestoreLimits kPreviewLimits{.keys = 1000, .parts = 20'000};
 constexpr int kPlansOfOnePage = 40;  // while the feed is read: two million records
 
@@ -67,7 +67,7 @@ Restores::Restores(const Context* context)
 
 void Restores::start() {
     context_->group->add({.name = "restore",
-                          .who = jobs::Who::kLeader,
+                          .who = jobs::RunsOn::kLeader,
                           .every = context_->look_every(),
                           .step = [this](jobs::Job* job) { return round(job); },
                           .resign = [this] { return drop_planners(); }});
@@ -80,7 +80,8 @@ Task<void> Restores::drop_planners() {
 
 void Restores::tidy() {
     const runtime::Time now = context_->control->clock.now();
-    resting_.remove_if([now](const Resting& one) { return now - one.since > kPreviewRests; });
+    cached_previews_.remove_if(
+        [now](const CachedPreview& one) { return now - one.since > kPreviewCacheTime; });
     // For the gauge. An error is the leader's to report.
     if (!meta::leads(*context_->metadata)) std::ignore = read_running();
 }
@@ -161,13 +162,14 @@ void Restores::count_progress(const proto::Restore& before) {
 Task<Result<RestorePage>> Restores::preview(BucketMoment moment, std::string after) {
     co_await previews_.acquire(1);
     std::unique_ptr<RestorePlanner> planner;
-    const auto known = std::ranges::find_if(
-        resting_, [&moment](const Resting& one) { return one.planner->moment() == moment; });
-    if (known == resting_.end()) {
+    const auto known = std::ranges::find_if(cached_previews_, [&moment](const CachedPreview& one) {
+        return one.planner->moment() == moment;
+    });
+    if (known == cached_previews_.end()) {
         planner = std::make_unique<RestorePlanner>(moment, kPreviewLimits);
     } else {
         planner = std::move(known->planner);
-        resting_.erase(known);
+        cached_previews_.erase(known);
     }
     Result<RestorePage> page = RestorePage{.done_to = after};
     for (int plans = 0; plans < kPlansOfOnePage && !context_->group->is_ending(); ++plans) {
@@ -175,8 +177,8 @@ Task<Result<RestorePage>> Restores::preview(BucketMoment moment, std::string aft
         if (!page || page->is_last || page->done_to != after) break;
     }
     if (page && !page->is_last) {
-        if (resting_.size() == kRestingPreviews) resting_.pop_front();
-        resting_.push_back({std::move(planner), context_->control->clock.now()});
+        if (cached_previews_.size() == kCachedPreviews) cached_previews_.pop_front();
+        cached_previews_.push_back({std::move(planner), context_->control->clock.now()});
     }
     previews_.release(1);
     co_return page;

@@ -39,14 +39,14 @@ class Restores {
 
     // A planner that is cached between two pages of a preview, so that the change feed is not read
     // again for each.
-    struct Resting {
+    struct CachedPreview {
         std::unique_ptr<RestorePlanner> planner;
         runtime::Time since;
     };
 
     const Context* context_;
     std::map<std::string, std::unique_ptr<RestorePlanner>> planners_;  // by the id of the restore
-    std::list<Resting> resting_;                                       // oldest first
+    std::list<CachedPreview> cached_previews_;                         // oldest first
     runtime::Semaphore previews_;
     base::Gauge& running_;
     base::Counter& changed_;

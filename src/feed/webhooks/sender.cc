@@ -89,7 +89,7 @@ jobs::Backoff backoff_up_to(const Options& options, std::uint64_t longest_ms) {
 }
 
 // Any other answer may be about this event alone.
-bool asks_for_rest(const PostOutcome& outcome) {
+bool asks_to_slow_down(const PostOutcome& outcome) {
     return outcome.status == 0 || outcome.status == 429 || outcome.status == 503;
 }
 
@@ -124,7 +124,7 @@ void WebhookSender::follow(proto::FeedCursor cursor, std::uint64_t first) {
     // Somebody has tested the receiver with success, or has skipped what it refuses.
     if (!cursor_.error().empty() && cursor.error().empty()) {
         forget_failures();
-        window_.forgive();
+        window_.clear_failures();
         read_at_ = {};
     }
     cursor_ = std::move(cursor);
@@ -244,7 +244,7 @@ Task<PostOutcome> WebhookSender::post(const WebhookEvent* event) {
     if (is_closed_) co_return PostOutcome{.error = "it was not sent"};
     if (!event->body) co_return PostOutcome{.error = event->body.error().context};
     if (!receiver_) {
-        auto opened = WebhookReceiver::open(context_, target_, cursor_.begun());
+        auto opened = WebhookClient::open(context_, target_, cursor_.begun());
         if (!opened) co_return PostOutcome{.error = opened.error().context};
         receiver_ = std::move(*opened);
     }
@@ -311,7 +311,7 @@ void WebhookSender::note_failure(std::uint64_t round, const WebhookEvent& event,
                     event.is_test ? " (the s3:TestEvent of new rules)" : "", outcome.error));
     const std::uint64_t failures = window_.failures(sequence) + 1;
     RequestPace& pace = pace_of(event);
-    if (failures == 1 && !asks_for_rest(outcome)) {
+    if (failures == 1 && !asks_to_slow_down(outcome)) {
         pace.succeed(round);
     } else {
         pace.fail(round, context_->control->clock.now(), &context_->control->random);

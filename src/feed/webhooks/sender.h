@@ -20,7 +20,7 @@
 
 #include "feed/context.h"
 #include "feed/webhooks/pace.h"
-#include "feed/webhooks/receiver.h"
+#include "feed/webhooks/webhook_client.h"
 #include "feed/webhooks/window.h"
 
 namespace hamster::feed {
@@ -87,7 +87,7 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     runtime::Time read_at_;
     std::string read_error_;
 
-    std::unique_ptr<WebhookReceiver> receiver_;  // null while there is nothing to send
+    std::unique_ptr<WebhookClient> receiver_;  // null while there is nothing to send
     runtime::Time idle_at_;
     RequestPace first_tries_;
     RequestPace repeats_;

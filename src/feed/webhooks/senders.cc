@@ -25,9 +25,9 @@ class WebhookJob {
         : context_(context), counters_(counters), name_(std::move(name)), takes_over_(takes_over) {}
 
     jobs::Step step(jobs::Job* job) {
-        if (jobs::is_shut(context_->outlet)) {
+        if (jobs::is_egress_closed(context_->egress_gate)) {
             CO_TRY_ASSIGN(const auto target, meta::feed_target(context_->metadata->here(), name_));
-            co_return target ? jobs::waits_for_outlet() : jobs::Next::done();
+            co_return target ? jobs::waits_for_egress_gate() : jobs::Next::done();
         }
         const Result<bool> exists = follow_metadata(job);
         if (!exists.value_or(true)) co_return jobs::Next::done();
@@ -79,7 +79,7 @@ WebhookSenders::WebhookSenders(const Context* context)
 
 void WebhookSenders::start() {
     context_->group->add({.name = "find-webhooks",
-                          .who = jobs::Who::kLeader,
+                          .who = jobs::RunsOn::kLeader,
                           .is_chore = true,
                           .every = context_->look_every(),
                           .step = [this](jobs::Job*) { return add_jobs(); },
@@ -96,7 +96,7 @@ jobs::Step WebhookSenders::add_jobs() {
         jobs_[target.name()] = context_->group->add(
             {.name = "webhook",
              .subject = target.name(),
-             .who = jobs::Who::kLeader,
+             .who = jobs::RunsOn::kLeader,
              .has_own_alarm = true,
              .every = std::chrono::milliseconds(context_->options.webhook_poll_ms),
              .step = [webhook](jobs::Job* job) { return webhook->step(job); },

@@ -64,7 +64,7 @@ void EventWindow::note_failed(std::uint64_t sequence, std::string error, runtime
     failed_.insert(turn_of(slot));
 }
 
-void EventWindow::forgive() {
+void EventWindow::clear_failures() {
     for (const auto& [rank, due, sequence] : std::exchange(failed_, {})) {
         Slot& slot = slots_.at(sequence);
         slot.due = {};

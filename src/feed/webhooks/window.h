@@ -42,7 +42,7 @@ class EventWindow {
     void note_arrived(std::uint64_t sequence);
     void note_failed(std::uint64_t sequence, std::string error, runtime::Time due);
     // Makes all failed events due at once, and clears their errors.
-    void forgive();
+    void clear_failures();
     // Those up to this sequence are done, except the ones that are taken.
     void give_up_to(std::uint64_t sequence);
 

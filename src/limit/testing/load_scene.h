@@ -99,7 +99,7 @@ class LoadScene {
     void after(Us delay, std::function<void()> event) {
         events_.emplace(now_ + delay, std::move(event));
     }
-    [[nodiscard]] Moment moment() const {
+    [[nodiscard]] LoadSnapshot moment() const {
         return {now_, static_cast<double>(limiter.admitted()) / memory_for};
     }
     void tick() {
@@ -128,7 +128,7 @@ class LoadScene {
         after(wait, [this, client, wait] {
             client->away_from = kNever;
             client->client_wait += wait;
-            limiter.come_back(client);
+            limiter.reacquire_slot(client);
             client->at_node_since = now_;
             line_.push_back(client);
             serve();

@@ -1,7 +1,7 @@
 #include "mcadmin/people/groups.h"
 
-#include "iam/giving.h"
-#include "mcadmin/people/holdings.h"
+#include "iam/privilege_escalation.h"
+#include "mcadmin/people/attachments.h"
 #include "s3/auth/built_in_policies.h"
 
 namespace hamster::mcadmin::people {
@@ -11,47 +11,47 @@ namespace {
 constexpr std::string_view kDenyAll =
     R"({"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":"*","Resource":"*"}]})";
 
-Outcome<> remove_group(Scene& scene, const Entity& group) {
-    scene.deed = {"DeleteGroup", group.name()};
-    TRY(scene.require(
-        {{"admin:DeleteGroup"}, iam_needs_to_delete(group), {"admin:RemoveUserFromGroup"}}));
+Outcome<> remove_group(PlanContext& plan_context, const Entity& group) {
+    plan_context.audit = {"DeleteGroup", group.name()};
+    TRY(plan_context.require(
+        {{"admin:DeleteGroup"}, iam_actions_to_delete(group), {"admin:RemoveUserFromGroup"}}));
     TRY(check_exists(group));
-    TRY_ASSIGN(const auto members, iam::members_of(*scene.view, group));
+    TRY_ASSIGN(const auto members, iam::members_of(*plan_context.view, group));
     if (!members.empty()) {
         return iam::refuse({"XMinioAdminGroupNotEmpty", 400},
                            "The group is not empty. Remove its members first.");
     }
-    scene.change().set_erase(group.id());
+    plan_context.change().set_erase(group.id());
     return {};
 }
 
-Outcome<> plan_member(const Scene& scene, const Entity& group, const std::string& name,
+Outcome<> plan_member(const PlanContext& plan_context, const Entity& group, const std::string& name,
                       bool removes, proto::Command* command) {
-    TRY_ASSIGN(Entity user, scene.find(Entity::USER, name));
+    TRY_ASSIGN(Entity user, plan_context.find(Entity::USER, name));
     TRY(check_exists(user));
     if (iam::has(user.groups(), group.id()) != removes) return {};
-    if (!removes && scene.has_admin_action("admin:AddToGroup")) end_own_buckets(&user);
+    if (!removes && plan_context.has_admin_action("admin:AddToGroup")) end_own_buckets(&user);
     TRY(removes ? iam::leave(&user, group) : iam::join(&user, group));
     *command->mutable_change_access()->mutable_put() = std::move(user);
     return {};
 }
 
 // Makes the group if it is new, and tries all later steps.
-Outcome<> prepare_members(Scene& scene, Entity group, const MembersWish& wish) {
+Outcome<> prepare_members(PlanContext& plan_context, Entity group, const MembersRequest& request) {
     const bool is_new = !exists(group);
     if (is_new) {
-        scene.deed = {"CreateGroup", group.name()};
-        TRY(scene.require({{"admin:CreateGroup"}, {{"iam:CreateGroup", group}}}));
-        TRY(scene.make(&group));
-        scene.put(group);
+        plan_context.audit = {"CreateGroup", group.name()};
+        TRY(plan_context.require({{"admin:CreateGroup"}, {{"iam:CreateGroup", group}}}));
+        TRY(plan_context.make(&group));
+        plan_context.put(group);
     }
-    for (const std::string& name : wish.members) {
+    for (const std::string& name : request.members) {
         proto::Command command;
-        TRY(plan_member(scene, group, name, wish.removes, &command));
+        TRY(plan_member(plan_context, group, name, request.removes, &command));
         if (is_new) continue;  // it has nothing to give
-        TRY(iam::check_giving(*scene.view, scene.who, command));
+        TRY(iam::check_privilege_escalation(*plan_context.view, plan_context.who, command));
     }
-    if (!is_new) scene.deed = {};
+    if (!is_new) plan_context.audit = {};
     return {};
 }
 
@@ -66,41 +66,42 @@ bool is_disabled(const Entity& group) {
     return policy && policy->statements == s3::deny_all().statements;
 }
 
-Outcome<> update_members(Scene& scene, std::string_view body) {
+Outcome<> update_members(PlanContext& plan_context, std::string_view body) {
     TRY_ASSIGN(const json::object sent, object_in(body));
-    TRY_ASSIGN(MembersWish wish, members_wish_in(sent));
-    TRY_ASSIGN(const Entity group, scene.find(Entity::GROUP, wish.group));
-    if (wish.removes && wish.members.empty()) return remove_group(scene, group);
-    scene.deed = {wish.removes ? "RemoveFromGroup" : "AddToGroup", wish.group};
-    TRY(wish.removes ? scene.require({{"admin:RemoveFromGroup"},
-                                      {{"iam:RemoveUserFromGroup", group}},
-                                      {"admin:RemoveUserFromGroup"}})
-                     : scene.require({{"admin:AddToGroup"},
-                                      {{"iam:AddUserToGroup", group}},
-                                      {"admin:AddUserToGroup"}}));
-    if (wish.removes || scene.step > 0) {
+    TRY_ASSIGN(MembersRequest request, parse_members_request(sent));
+    TRY_ASSIGN(const Entity group, plan_context.find(Entity::GROUP, request.group));
+    if (request.removes && request.members.empty()) return remove_group(plan_context, group);
+    plan_context.audit = {request.removes ? "RemoveFromGroup" : "AddToGroup", request.group};
+    TRY(request.removes ? plan_context.require({{"admin:RemoveFromGroup"},
+                                                {{"iam:RemoveUserFromGroup", group}},
+                                                {"admin:RemoveUserFromGroup"}})
+                        : plan_context.require({{"admin:AddToGroup"},
+                                                {{"iam:AddUserToGroup", group}},
+                                                {"admin:AddUserToGroup"}}));
+    if (request.removes || plan_context.step > 0) {
         TRY(check_exists(group));
     }
-    scene.has_more = scene.step < wish.members.size();
-    if (scene.step == 0) return prepare_members(scene, group, wish);
+    plan_context.has_more = plan_context.step < request.members.size();
+    if (plan_context.step == 0) return prepare_members(plan_context, group, request);
     // The caller's own membership changes last, because that step may take away its right to
     // continue.
-    const auto own = std::ranges::find(wish.members, scene.query->identity().name);
-    if (own != wish.members.end()) std::swap(*own, wish.members.back());
-    const std::string& name = wish.members.at(scene.step - 1);
-    scene.deed.details = {{"name", wish.group}, {"user", name}};
-    return plan_member(scene, group, name, wish.removes, scene.command);
+    const auto own = std::ranges::find(request.members, plan_context.query->identity().name);
+    if (own != request.members.end()) std::swap(*own, request.members.back());
+    const std::string& name = request.members.at(plan_context.step - 1);
+    plan_context.audit.details = {{"name", request.group}, {"user", name}};
+    return plan_member(plan_context, group, name, request.removes, plan_context.command);
 }
 
-Outcome<> set_group_status(Scene& scene, const std::string& name, std::string_view status) {
+Outcome<> set_group_status(PlanContext& plan_context, const std::string& name,
+                           std::string_view status) {
     TRY_ASSIGN(const bool off, is_off(status));
-    scene.deed = {off ? "DisableGroup" : "EnableGroup", name};
-    TRY_ASSIGN(Entity group, scene.find(Entity::GROUP, name));
-    TRY(off ? scene.require(
+    plan_context.audit = {off ? "DisableGroup" : "EnableGroup", name};
+    TRY_ASSIGN(Entity group, plan_context.find(Entity::GROUP, name));
+    TRY(off ? plan_context.require(
                   {{"admin:DisableUser"}, {{"iam:PutGroupPolicy", group}}, {"admin:DisableGroup"}})
-            : scene.require({{"admin:EnableUser"},
-                             {{"iam:DeleteGroupPolicy", group}},
-                             {"admin:EnableGroup"}}));
+            : plan_context.require({{"admin:EnableUser"},
+                                    {{"iam:DeleteGroupPolicy", group}},
+                                    {"admin:EnableGroup"}}));
     TRY(check_exists(group));
     if (is_disabled(group) == off) return {};
     iam::Pairs& own = *group.mutable_inline_policies();
@@ -111,28 +112,28 @@ Outcome<> set_group_status(Scene& scene, const std::string& name, std::string_vi
     }
     if (off) iam::set_pair(&own, kDisablingPolicy, kDenyAll);
     if (!off) own.DeleteSubrange(place, 1);
-    scene.put(group);
+    plan_context.put(group);
     return {};
 }
 
-Outcome<> show_group(Scene& scene, const std::string& name) {
-    TRY_ASSIGN(const Entity group, scene.find(Entity::GROUP, name));
-    TRY(scene.require({{"admin:ListGroups"},
-                       {{"iam:GetGroup", group}, {"iam:ListAttachedGroupPolicies", group}},
-                       {"admin:GetGroup"}}));
+Outcome<> show_group(PlanContext& plan_context, const std::string& name) {
+    TRY_ASSIGN(const Entity group, plan_context.find(Entity::GROUP, name));
+    TRY(plan_context.require({{"admin:ListGroups"},
+                              {{"iam:GetGroup", group}, {"iam:ListAttachedGroupPolicies", group}},
+                              {"admin:GetGroup"}}));
     TRY(check_exists(group));
-    TRY_ASSIGN(const auto members, iam::members_of(*scene.view, group));
-    scene.answer = {{"name", name},
-                    {"status", is_disabled(group) ? "disabled" : "enabled"},
-                    {"members", names_json(members)},
-                    {"policy", policies_text(group)}};
+    TRY_ASSIGN(const auto members, iam::members_of(*plan_context.view, group));
+    plan_context.answer = {{"name", name},
+                           {"status", is_disabled(group) ? "disabled" : "enabled"},
+                           {"members", names_json(members)},
+                           {"policy", policies_text(group)}};
     return {};
 }
 
-Outcome<> list_groups(Scene& scene) {
-    TRY(scene.require({{"admin:ListGroups"}, {{"iam:ListGroups", blank(Entity::GROUP)}}}));
-    TRY_ASSIGN(const auto groups, scene.view->entities(Entity::GROUP));
-    scene.answer = names_json(groups);
+Outcome<> list_groups(PlanContext& plan_context) {
+    TRY(plan_context.require({{"admin:ListGroups"}, {{"iam:ListGroups", blank(Entity::GROUP)}}}));
+    TRY_ASSIGN(const auto groups, plan_context.view->entities(Entity::GROUP));
+    plan_context.answer = names_json(groups);
     return {};
 }
 

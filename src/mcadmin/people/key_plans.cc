@@ -7,10 +7,10 @@
 #include "admin/ops/chosen_pairs.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
-#include "crypto/sealed_for.h"
-#include "iam/giving.h"
+#include "crypto/seal_contexts.h"
 #include "iam/key_names.h"
 #include "iam/key_origins.h"
+#include "iam/privilege_escalation.h"
 #include "iam/stops.h"
 #include "meta/view/temporary_keys.h"
 #include "s3/minio/usable_buckets.h"
@@ -26,33 +26,35 @@ constexpr std::string_view kPolicyOfRoot = "rights-of-root";
 constexpr std::string_view kRightsOfRoot =
     R"({"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["*","admin:*"],"Resource":"*"}]})";
 
-Outcome<> check_pair(const Scene& scene, const iam::KeyPair& pair) {
-    const auto good =
-        admin::check_chosen_pair(*scene.shared->root, scene.shared->allows_weak_keys, pair);
+Outcome<> check_pair(const PlanContext& plan_context, const iam::KeyPair& pair) {
+    const auto good = admin::check_chosen_pair(*plan_context.shared->root,
+                                               plan_context.shared->allows_weak_keys, pair);
     if (!good) return iam::refuse(kInvalidArgument, good.error().context);
-    TRY_ASSIGN(const bool is_revoked, iam::was_revoked(*scene.view, *scene.keys, pair));
-    if (!is_revoked || scene.has_admin_action("admin:CreateKey")) return {};
+    TRY_ASSIGN(const bool is_revoked,
+               iam::was_revoked(*plan_context.view, *plan_context.keys, pair));
+    if (!is_revoked || plan_context.has_admin_action("admin:CreateKey")) return {};
     return iam::refuse(iam::kAccessDenied,
                        "Access Denied. This key pair was deleted. Choose another secret; to set it "
                        "again needs admin:CreateKey.");
 }
 
 // Applies all of the request to the key, except for the id and the secret.
-Outcome<> fulfil(Scene& scene, const KeyWish& wish, proto::Credential* key) {
-    TRY(iam::check_key_name(*scene.view, wish.name));
-    if (!iam::is_key_description(wish.description)) {
+Outcome<> apply_key_spec(PlanContext& plan_context, const KeySpec& request,
+                         proto::Credential* key) {
+    TRY(iam::check_key_name(*plan_context.view, request.name));
+    if (!iam::is_key_description(request.description)) {
         return iam::refuse(kInvalidArgument, fmt::format("A description has at most {} bytes.",
                                                          iam::kMaxKeyDescriptionBytes));
     }
-    const std::uint64_t end_ms = wish.expires_ms.value_or(0);
-    if (end_ms != 0 && (end_ms <= scene.now_ms || end_ms > kLastEndMs))
+    const std::uint64_t end_ms = request.expires_ms.value_or(0);
+    if (end_ms != 0 && (end_ms <= plan_context.now_ms || end_ms > kLastEndMs))
         return iam::refuse(kInvalidArgument, "The end of the key must be in the future.");
-    if (!wish.name.empty()) key->set_name(wish.name);
-    if (!wish.description.empty()) key->set_description(wish.description);
-    if (wish.is_off) key->set_is_inactive(*wish.is_off);
-    if (wish.policy) key->set_policy(*wish.policy);
-    if (wish.expires_ms) key->set_expires_ms(end_ms);
-    json::object& details = scene.deed.details;
+    if (!request.name.empty()) key->set_name(request.name);
+    if (!request.description.empty()) key->set_description(request.description);
+    if (request.is_off) key->set_is_inactive(*request.is_off);
+    if (request.policy) key->set_policy(*request.policy);
+    if (request.expires_ms) key->set_expires_ms(end_ms);
+    json::object& details = plan_context.audit.details;
     details["access_key_id"] = key->access_key_id();
     if (!key->name().empty()) details["key_name"] = key->name();
     if (key->is_inactive()) details["inactive"] = true;
@@ -61,49 +63,52 @@ Outcome<> fulfil(Scene& scene, const KeyWish& wish, proto::Credential* key) {
     return {};
 }
 
-Outcome<iam::KeyPair> make_key(Scene& scene, const Entity& user, const KeyWish& wish,
-                               proto::Credential* key) {
-    iam::KeyPair pair = scene.keys->lasting_pair();
-    if (!wish.id.empty()) pair.access_key_id = wish.id;
-    if (!wish.secret.empty()) pair.secret_access_key = wish.secret;
-    TRY(check_pair(scene, pair));
-    TRY_ASSIGN(const auto holder, scene.view->credential(pair.access_key_id));
-    TRY_ASSIGN(const auto namesake, scene.view->user_by_name(pair.access_key_id));
+Outcome<iam::KeyPair> make_key(PlanContext& plan_context, const Entity& user,
+                               const KeySpec& request, proto::Credential* key) {
+    iam::KeyPair pair = plan_context.keys->long_term_pair();
+    if (!request.id.empty()) pair.access_key_id = request.id;
+    if (!request.secret.empty()) pair.secret_access_key = request.secret;
+    TRY(check_pair(plan_context, pair));
+    TRY_ASSIGN(const auto holder, plan_context.view->credential(pair.access_key_id));
+    TRY_ASSIGN(const auto namesake, plan_context.view->user_by_name(pair.access_key_id));
     if (holder || (namesake && namesake->user_id() != user.id()))
         return iam::refuse(kKeyNotAllowed, admin::key_id_taken().message);
-    *key = scene.keys->sealed(pair, user.id());
-    TRY(fulfil(scene, wish, key));
+    *key = plan_context.keys->sealed(pair, user.id());
+    TRY(apply_key_spec(plan_context, request, key));
     // `stopped_ms` invalidates earlier sessions. Without it, the temporary keys of a revoked key
     // that had this id would work again.
-    TRY_ASSIGN(const auto sessions, meta::temporary_keys_from(*scene.view, pair.access_key_id, 0));
-    if (!sessions.empty()) key->set_stopped_ms(scene.now_ms);
-    TRY(iam::note_new_secret(*scene.view, *scene.keys, scene.who, pair, scene.now_ms, key));
+    TRY_ASSIGN(const auto sessions,
+               meta::temporary_keys_from(*plan_context.view, pair.access_key_id, 0));
+    if (!sessions.empty()) key->set_stopped_ms(plan_context.now_ms);
+    TRY(iam::note_new_secret(*plan_context.view, *plan_context.keys, plan_context.who, pair,
+                             plan_context.now_ms, key));
     return pair;
 }
 
-Outcome<> check_not_of_root(const Scene& scene, const Entity& user) {
-    if (user.name() != kUserOfRoot || iam::is_root_or_socket(scene.who) || scene.is_caller(user))
+Outcome<> check_not_of_root(const PlanContext& plan_context, const Entity& user) {
+    if (user.name() != kUserOfRoot || iam::is_root_or_socket(plan_context.who) ||
+        plan_context.is_caller(user))
         return {};
     return iam::refuse(iam::kAccessDenied,
                        "Access Denied. Only root makes and changes keys of root.");
 }
 
 // True if a restricted key acts on its own user, also through an assumed role.
-bool is_limited_towards(const Scene& scene, const Entity& user) {
-    return user.id() == scene.rights().person.view() && !is_unlimited(scene);
+bool is_limited_towards(const PlanContext& plan_context, const Entity& user) {
+    return user.id() == plan_context.rights().person.view() && !is_unlimited(plan_context);
 }
 
 // Whether one policy is narrower than another cannot be decided, so it must be the same.
-Outcome<> inherit_limits(const Scene& scene, KeyWish* wish) {
-    TRY_ASSIGN(const auto signer, scene.view->credential(scene.who->access_key_id));
+Outcome<> inherit_limits(const PlanContext& plan_context, KeySpec* request) {
+    TRY_ASSIGN(const auto signer, plan_context.view->credential(plan_context.who->access_key_id));
     if (!signer || signer->has_session()) {
         return iam::refuse(iam::kAccessDenied,
                            "Access Denied. A temporary key makes no lasting key for its own user.");
     }
-    if (wish->policy.value_or("").empty()) wish->policy = signer->policy();
-    if (wish->expires_ms.value_or(0) == 0) wish->expires_ms = signer->expires_ms();
-    if ((signer->policy().empty() || wish->policy == signer->policy()) &&
-        (signer->expires_ms() == 0 || wish->expires_ms <= signer->expires_ms())) {
+    if (request->policy.value_or("").empty()) request->policy = signer->policy();
+    if (request->expires_ms.value_or(0) == 0) request->expires_ms = signer->expires_ms();
+    if ((signer->policy().empty() || request->policy == signer->policy()) &&
+        (signer->expires_ms() == 0 || request->expires_ms <= signer->expires_ms())) {
         return {};
     }
     return iam::refuse(
@@ -112,17 +117,21 @@ Outcome<> inherit_limits(const Scene& scene, KeyWish* wish) {
 }
 
 // To give a key another secret, policy or end is to revoke it and to make another one.
-Need need_to_change(const Entity& user, const proto::Credential& old, const KeyWish& wish) {
-    const bool replaces = !wish.secret.empty() || wish.policy || wish.expires_ms;
-    const bool renames = !wish.name.empty() || !wish.description.empty();
+RequiredActions actions_to_change(const Entity& user, const proto::Credential& old,
+                                  const KeySpec& request) {
+    const bool replaces = !request.secret.empty() || request.policy || request.expires_ms;
+    const bool renames = !request.name.empty() || !request.description.empty();
     const bool is_users_own = old.access_key_id() == user.name();
-    Need need{.admin = {},
-              .in_minio = {is_users_own ? "admin:CreateUser" : "admin:UpdateServiceAccount"}};
-    if (replaces || renames || wish.is_off != true) need.admin.emplace_back("admin:CreateKey");
-    if (replaces || wish.is_off) need.admin.emplace_back("admin:RevokeKey");
-    if (replaces) need.iam = {{"iam:CreateAccessKey", user}, {"iam:DeleteAccessKey", user}};
-    if (!replaces || renames || wish.is_off) need.iam.push_back({"iam:UpdateAccessKey", user});
-    return need;
+    RequiredActions required{
+        .admin = {},
+        .in_minio = {is_users_own ? "admin:CreateUser" : "admin:UpdateServiceAccount"}};
+    if (replaces || renames || request.is_off != true)
+        required.admin.emplace_back("admin:CreateKey");
+    if (replaces || request.is_off) required.admin.emplace_back("admin:RevokeKey");
+    if (replaces) required.iam = {{"iam:CreateAccessKey", user}, {"iam:DeleteAccessKey", user}};
+    if (!replaces || renames || request.is_off)
+        required.iam.push_back({"iam:UpdateAccessKey", user});
+    return required;
 }
 
 }  // namespace
@@ -132,11 +141,11 @@ std::unexpected<iam::Fault> no_such_account() {
                        "The specified service account is not found.");
 }
 
-bool is_unlimited(const Scene& scene) {
-    return scene.rights().expires_ms == 0 && scene.rights().of_key.all().empty();
+bool is_unlimited(const PlanContext& plan_context) {
+    return plan_context.rights().expires_ms == 0 && plan_context.rights().of_key.all().empty();
 }
 
-bool stands_for_root(const Entity& user) {
+bool is_root_account_holder(const Entity& user) {
     const int place = iam::place_of(user.inline_policies(), kPolicyOfRoot);
     if (user.name() != kUserOfRoot || place < 0) return false;
     const auto policy =
@@ -144,26 +153,28 @@ bool stands_for_root(const Entity& user) {
     return policy && access::admin_actions_at_most(*policy).any();
 }
 
-Outcome<iam::KeyPair> plan_user_with_key(Scene& scene, Entity user, const KeyWish& wish) {
-    TRY(scene.make(&user));
+Outcome<iam::KeyPair> plan_user_with_key(PlanContext& plan_context, Entity user,
+                                         const KeySpec& request) {
+    TRY(plan_context.make(&user));
     iam::set_pair(user.mutable_tags(), s3::kListingTag, s3::kListsUsable);
-    scene.put(user);
-    return make_key(scene, user, wish, scene.change().mutable_first_key()->mutable_credential());
+    plan_context.put(user);
+    return make_key(plan_context, user, request,
+                    plan_context.change().mutable_first_key()->mutable_credential());
 }
 
-Outcome<iam::KeyPair> plan_new_key(Scene& scene, const Entity& user, KeyWish wish) {
-    TRY(scene.require({{"admin:CreateKey"},
-                       {{"iam:CreateAccessKey", user}},
-                       {"admin:CreateServiceAccount"},
-                       scene.is_caller(user)}));
-    TRY(check_not_of_root(scene, user));
-    if (is_limited_towards(scene, user)) {
-        TRY(inherit_limits(scene, &wish));
+Outcome<iam::KeyPair> plan_new_key(PlanContext& plan_context, const Entity& user, KeySpec request) {
+    TRY(plan_context.require({{"admin:CreateKey"},
+                              {{"iam:CreateAccessKey", user}},
+                              {"admin:CreateServiceAccount"},
+                              plan_context.is_caller(user)}));
+    TRY(check_not_of_root(plan_context, user));
+    if (is_limited_towards(plan_context, user)) {
+        TRY(inherit_limits(plan_context, &request));
     }
     if (user.name() == kUserOfRoot && !exists(user)) {
         Entity of_root = user;
         iam::set_pair(of_root.mutable_inline_policies(), kPolicyOfRoot, kRightsOfRoot);
-        return plan_user_with_key(scene, std::move(of_root), wish);
+        return plan_user_with_key(plan_context, std::move(of_root), request);
     }
     TRY(check_exists(user));
     // An existing user of this name never gets root's rights: somebody may already have one of its
@@ -173,63 +184,65 @@ Outcome<iam::KeyPair> plan_new_key(Scene& scene, const Entity& user, KeyWish wis
                                                   "service accounts of root. Rename or delete it.",
                                                   kUserOfRoot));
     }
-    if (!scene.has_admin_action("admin:CreateKey")) {
-        scene.subject = user;
-        TRY_ASSIGN(const auto keys, scene.keys_of_subject());
+    if (!plan_context.has_admin_action("admin:CreateKey")) {
+        plan_context.subject = user;
+        TRY_ASSIGN(const auto keys, plan_context.keys_of_subject());
         if (keys.size() >= kMaxKeysWithoutAdmin) {
             return iam::refuse(iam::kLimitExceeded,
                                fmt::format("The user has {} keys. Remove one first.", keys.size()));
         }
     }
-    return make_key(scene, user, wish, scene.change().mutable_put_key()->mutable_credential());
+    return make_key(plan_context, user, request,
+                    plan_context.change().mutable_put_key()->mutable_credential());
 }
 
-Outcome<> plan_key_change(Scene& scene, const Entity& user, const proto::Credential& old,
-                          const KeyWish& wish, bool is_own) {
-    Need need = need_to_change(user, old, wish);
-    need.is_own = is_own;
-    TRY(scene.require(need));
+Outcome<> plan_key_change(PlanContext& plan_context, const Entity& user,
+                          const proto::Credential& old, const KeySpec& request, bool is_own) {
+    RequiredActions required = actions_to_change(user, old, request);
+    required.is_own = is_own;
+    TRY(plan_context.require(required));
     if (!exists(user)) return no_such_account();
-    TRY(check_not_of_root(scene, user));
-    if (is_limited_towards(scene, user)) {
+    TRY(check_not_of_root(plan_context, user));
+    if (is_limited_towards(plan_context, user)) {
         return iam::refuse(
             iam::kAccessDenied,
             "Access Denied. A key with a policy or an end changes no key of its own user.");
     }
     proto::Credential key = old;
-    TRY(fulfil(scene, wish, &key));
+    TRY(apply_key_spec(plan_context, request, &key));
     const std::string context = crypto::for_credential(old.access_key_id(), old.user_id());
-    TRY_ASSIGN(
-        const std::string present,
-        scene.keys->secrets->open(base::as_bytes(old.sealed_secret()), base::as_bytes(context)));
-    const iam::KeyPair pair{old.access_key_id(), wish.secret.empty() ? present : wish.secret};
+    TRY_ASSIGN(const std::string present,
+               plan_context.keys->secrets->open(base::as_bytes(old.sealed_secret()),
+                                                base::as_bytes(context)));
+    const iam::KeyPair pair{old.access_key_id(), request.secret.empty() ? present : request.secret};
     // Digests are compared, so that the timing reveals nothing about the secret.
     const bool has_new_secret = crypto::sha256(base::as_bytes(present)) !=
                                 crypto::sha256(base::as_bytes(pair.secret_access_key));
     if (has_new_secret) {
-        TRY(check_pair(scene, pair));
-        scene.deed.details["has_new_secret"] = true;
+        TRY(check_pair(plan_context, pair));
+        plan_context.audit.details["has_new_secret"] = true;
     } else {
         proto::Credential switched = old;
         switched.set_is_inactive(key.is_inactive());
         if (switched.SerializeAsString() == key.SerializeAsString()) {
             if (key.is_inactive() == old.is_inactive()) return {};
-            return iam::plan_key_status(*scene.view, old, key.is_inactive(), scene.now_ms,
-                                        scene.command);
+            return iam::plan_key_status(*plan_context.view, old, key.is_inactive(),
+                                        plan_context.now_ms, plan_context.command);
         }
     }
     // Sessions must not outlast the old secret, or an end that has come nearer.
     const bool ends_sooner =
         key.expires_ms() != 0 && (old.expires_ms() == 0 || key.expires_ms() < old.expires_ms());
     if (has_new_secret || ends_sooner || key.is_inactive() != old.is_inactive())
-        key.set_stopped_ms(std::max(scene.now_ms, old.stopped_ms() + 1));
+        key.set_stopped_ms(std::max(plan_context.now_ms, old.stopped_ms() + 1));
     if (has_new_secret) {
-        TRY(iam::note_new_secret(*scene.view, *scene.keys, scene.who, pair, scene.now_ms, &key));
+        TRY(iam::note_new_secret(*plan_context.view, *plan_context.keys, plan_context.who, pair,
+                                 plan_context.now_ms, &key));
     }
-    const proto::Credential sealed = scene.keys->sealed(pair, old.user_id());
+    const proto::Credential sealed = plan_context.keys->sealed(pair, old.user_id());
     key.set_sealed_secret(sealed.sealed_secret());
     key.set_secret(sealed.secret());
-    *scene.change().mutable_put_key()->mutable_credential() = std::move(key);
+    *plan_context.change().mutable_put_key()->mutable_credential() = std::move(key);
     return {};
 }
 

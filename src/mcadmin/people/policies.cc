@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "access/minio_meaning.h"
+#include "access/minio_semantics.h"
 #include "base/encoding.h"
 #include "base/text.h"
 #include "iam/policy_names.h"
-#include "mcadmin/people/holdings.h"
+#include "mcadmin/people/attachments.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 
@@ -24,7 +24,7 @@ Outcome<> check_not_built_in(const Entity& policy) {
         policy.name() + " is built in, and cannot be changed. Give your policy another name.");
 }
 
-Need need_to_read(const Entity& policy) {
+RequiredActions need_to_read(const Entity& policy) {
     return {{"admin:ListPolicies"}, {{"iam:GetPolicyVersion", policy}}, {"admin:GetPolicy"}};
 }
 
@@ -40,12 +40,12 @@ std::string name_of_arn(std::string_view arn) {
     return name;
 }
 
-Outcome<Entity> find_policy(const Scene& scene, const std::string& name) {
+Outcome<Entity> find_policy(const PlanContext& plan_context, const std::string& name) {
     if (name.starts_with("arn:")) {
-        TRY_ASSIGN(const auto found, s3::policy_by_arn(*scene.view, name));
+        TRY_ASSIGN(const auto found, s3::policy_by_arn(*plan_context.view, name));
         return found.value_or(blank(Entity::POLICY, name));
     }
-    TRY_ASSIGN(Entity stored, scene.find(Entity::POLICY, iam::stored_policy_name(name)));
+    TRY_ASSIGN(Entity stored, plan_context.find(Entity::POLICY, iam::stored_policy_name(name)));
     const Entity* const built_in = s3::built_in_for_minio(name);
     if (built_in == nullptr) return stored;
     if (!exists(stored)) return *built_in;
@@ -55,7 +55,8 @@ Outcome<Entity> find_policy(const Scene& scene, const std::string& name) {
 }
 
 json::object document_json(std::string_view stored) {
-    const std::string text = access::as_written_for_minio(base::plain_text(stored).value_or(""));
+    const std::string text =
+        access::as_written_for_minio(base::normalize_text(stored).value_or(""));
     json::object document = object_in(text).value_or(json::object());
     if (json::value& all = document["Statement"]; !all.is_array()) all = json::array(1, all);
     // They know no resource "*".
@@ -74,68 +75,71 @@ json::object document_json(std::string_view stored) {
     return document;
 }
 
-Outcome<> put_policy(Scene& scene, const std::string& name, std::string_view document) {
-    scene.deed = {"PutPolicy", name};
-    TRY_ASSIGN(Entity policy, scene.find(Entity::POLICY, iam::stored_policy_name(name)));
-    Need need{{"admin:PutPolicy"}, {{"iam:CreatePolicy", policy}}, {"admin:CreatePolicy"}};
+Outcome<> put_policy(PlanContext& plan_context, const std::string& name,
+                     std::string_view document) {
+    plan_context.audit = {"PutPolicy", name};
+    TRY_ASSIGN(Entity policy, plan_context.find(Entity::POLICY, iam::stored_policy_name(name)));
+    RequiredActions required{
+        {"admin:PutPolicy"}, {{"iam:CreatePolicy", policy}}, {"admin:CreatePolicy"}};
     if (exists(policy))
-        need.iam = {{"iam:CreatePolicyVersion", policy}, {"iam:DeletePolicyVersion", policy}};
-    TRY(scene.require(need));
+        required.iam = {{"iam:CreatePolicyVersion", policy}, {"iam:DeletePolicyVersion", policy}};
+    TRY(plan_context.require(required));
     TRY(check_not_built_in(policy));
     TRY_ASSIGN(const std::string stored, stored_form_of(document));
-    scene.deed.details = {{"name", name}, {"document", stored}};
+    plan_context.audit.details = {{"name", name}, {"document", stored}};
     if (s3::document_of(policy) == stored) return {};
     if (!exists(policy)) {
-        TRY(scene.make(&policy));
+        TRY(plan_context.make(&policy));
     }
     policy.clear_versions();
-    TRY(iam::add_version(&policy, stored, scene.now_ms));
-    scene.put(policy);
+    TRY(iam::add_version(&policy, stored, plan_context.now_ms));
+    plan_context.put(policy);
     return {};
 }
 
-Outcome<> remove_policy(Scene& scene, const std::string& name) {
-    scene.deed = {"DeletePolicy", name};
-    TRY_ASSIGN(const Entity policy, find_policy(scene, name));
-    Need need{{"admin:DeletePolicy"}, {{"iam:DeletePolicy", policy}}};
-    if (policy.versions_size() > 1) need.iam.push_back({"iam:DeletePolicyVersion", policy});
-    TRY(scene.require(need));
+Outcome<> remove_policy(PlanContext& plan_context, const std::string& name) {
+    plan_context.audit = {"DeletePolicy", name};
+    TRY_ASSIGN(const Entity policy, find_policy(plan_context, name));
+    RequiredActions required{{"admin:DeletePolicy"}, {{"iam:DeletePolicy", policy}}};
+    if (policy.versions_size() > 1) required.iam.push_back({"iam:DeletePolicyVersion", policy});
+    TRY(plan_context.require(required));
     if (s3::is_built_in(policy) || name == kOwnBuckets)
         return iam::refuse(kInvalidArgument, name + " is built in, and cannot be removed.");
     if (!exists(policy)) return {};
-    Outcome<> unused = iam::check_unused(*scene.view, policy);
+    Outcome<> unused = iam::check_unused(*plan_context.view, policy);
     if (!unused && !unused.error().cause) unused.error().code = {"XMinioIAMPolicyInUse", 400};
     TRY(unused);
-    scene.change().set_erase(policy.id());
+    plan_context.change().set_erase(policy.id());
     return {};
 }
 
-Outcome<> show_policy(Scene& scene, const std::string& name, std::string_view version) {
+Outcome<> show_policy(PlanContext& plan_context, const std::string& name,
+                      std::string_view version) {
     if (!version.empty() && version != "2") return iam::refuse(kInvalidArgument, "v must be 2.");
-    TRY_ASSIGN(const Entity policy, find_policy(scene, name));
-    TRY(scene.require(need_to_read(policy)));
+    TRY_ASSIGN(const Entity policy, find_policy(plan_context, name));
+    TRY(plan_context.require(need_to_read(policy)));
     TRY(check_exists(policy));
-    scene.answer = document_json(s3::document_of(policy));
+    plan_context.answer = document_json(s3::document_of(policy));
     if (version.empty()) return {};
-    json::object info{{"PolicyName", name}, {"Policy", scene.answer}};
+    json::object info{{"PolicyName", name}, {"Policy", plan_context.answer}};
     for (const auto& one : policy.versions()) {
         if (one.created_ms() == 0 || one.number() != policy.default_version()) continue;
         info["CreateDate"] = base::iso8601(policy.created_ms());
         info["UpdateDate"] = base::iso8601(one.created_ms());
     }
-    scene.answer = std::move(info);
+    plan_context.answer = std::move(info);
     return {};
 }
 
-Outcome<> list_policies(Scene& scene) {
-    TRY(scene.require({{"admin:ListPolicies"},
-                       {{"iam:ListPolicies", blank(Entity::POLICY)}},
-                       {"admin:ListUserPolicies"}}));
-    TRY_ASSIGN(auto all, scene.view->entities(Entity::POLICY));
+Outcome<> list_policies(PlanContext& plan_context) {
+    TRY(plan_context.require({{"admin:ListPolicies"},
+                              {{"iam:ListPolicies", blank(Entity::POLICY)}},
+                              {"admin:ListUserPolicies"}}));
+    TRY_ASSIGN(auto all, plan_context.view->entities(Entity::POLICY));
     all.insert(all.begin(), s3::built_in_policies().begin(), s3::built_in_policies().end());
-    json::object& documents = scene.answer.emplace_object();
+    json::object& documents = plan_context.answer.emplace_object();
     for (const Entity& policy : all) {
-        TRY(scene.require(need_to_read(policy)));
+        TRY(plan_context.require(need_to_read(policy)));
         const std::string name = name_of_arn(s3::arn_of(policy));
         if (!name.starts_with("arn:")) documents[name] = document_json(s3::document_of(policy));
     }

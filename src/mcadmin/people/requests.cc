@@ -6,10 +6,10 @@
 #include <set>
 
 #include "access/minio_forms.h"
-#include "access/minio_meaning.h"
+#include "access/minio_semantics.h"
 #include "base/dates.h"
 #include "base/text.h"
-#include "mcadmin/people/scene.h"
+#include "mcadmin/people/plan_context.h"
 
 namespace hamster::mcadmin::people {
 
@@ -75,12 +75,12 @@ class Members {
         if (complaint_.empty()) complaint_ = fmt::format(R"("{}" {}.)", name, why);
     }
     template <class Wish>
-    Outcome<Wish> finish(Wish wish) {
+    Outcome<Wish> finish(Wish request) {
         for (const auto& member : left_) {
             if (!says_nothing(member.value()))
                 complain(member.key(), "is not supported here. Leave it out");
         }
-        if (complaint_.empty()) return wish;
+        if (complaint_.empty()) return request;
         return iam::refuse(kInvalidArgument, complaint_);
     }
 
@@ -97,66 +97,66 @@ Outcome<bool> is_off(std::string_view status) {
     return iam::refuse(kInvalidArgument, "The status must be enabled or disabled.");
 }
 
-Outcome<KeyWish> user_wish_in(const json::object& body) {
+Outcome<KeySpec> parse_user_request(const json::object& body) {
     Members from(body);
-    KeyWish wish{.secret = from.text("secretKey"), .is_off = from.status("status")};
-    if (wish.secret.empty()) from.complain("secretKey", "is missing");
-    return from.finish(std::move(wish));
+    KeySpec request{.secret = from.text("secretKey"), .is_off = from.status("status")};
+    if (request.secret.empty()) from.complain("secretKey", "is missing");
+    return from.finish(std::move(request));
 }
 
-Outcome<KeyWish> new_key_in(const json::object& body) {
+Outcome<KeySpec> parse_new_key(const json::object& body) {
     Members from(body);
-    KeyWish wish{.user = from.text("targetUser"),
-                 .id = from.text("accessKey"),
-                 .secret = from.text("secretKey"),
-                 .name = from.text("name"),
-                 .description = from.text("description"),
-                 .is_off = from.status("status"),
-                 .expires_ms = from.end("expiration")};
-    if (wish.description.empty()) wish.description = from.text("comment");  // its older name
-    TRY_ASSIGN(wish.policy, from.policy("policy"));
-    return from.finish(std::move(wish));
+    KeySpec request{.user = from.text("targetUser"),
+                    .id = from.text("accessKey"),
+                    .secret = from.text("secretKey"),
+                    .name = from.text("name"),
+                    .description = from.text("description"),
+                    .is_off = from.status("status"),
+                    .expires_ms = from.end("expiration")};
+    if (request.description.empty()) request.description = from.text("comment");  // its older name
+    TRY_ASSIGN(request.policy, from.policy("policy"));
+    return from.finish(std::move(request));
 }
 
-Outcome<KeyWish> key_update_in(const json::object& body) {
+Outcome<KeySpec> parse_key_update(const json::object& body) {
     Members from(body);
-    KeyWish wish{.secret = from.text("newSecretKey"),
-                 .name = from.text("newName"),
-                 .description = from.text("newDescription"),
-                 .is_off = from.status("newStatus"),
-                 .expires_ms = from.end("newExpiration")};
-    TRY_ASSIGN(wish.policy, from.policy("newPolicy"));
-    return from.finish(std::move(wish));
+    KeySpec request{.secret = from.text("newSecretKey"),
+                    .name = from.text("newName"),
+                    .description = from.text("newDescription"),
+                    .is_off = from.status("newStatus"),
+                    .expires_ms = from.end("newExpiration")};
+    TRY_ASSIGN(request.policy, from.policy("newPolicy"));
+    return from.finish(std::move(request));
 }
 
-Outcome<MembersWish> members_wish_in(const json::object& body) {
+Outcome<MembersRequest> parse_members_request(const json::object& body) {
     Members from(body);
-    MembersWish wish{from.text("group"), from.names("members"),
-                     from.take("isRemove", json::kind::bool_) == true};
+    MembersRequest request{from.text("group"), from.names("members"),
+                           from.take("isRemove", json::kind::bool_) == true};
     if (from.status("groupStatus") == true)
         from.complain("groupStatus", "is set with `mc admin group disable`");
-    return from.finish(std::move(wish));
+    return from.finish(std::move(request));
 }
 
-Outcome<PoliciesWish> policies_wish_in(const json::object& body) {
+Outcome<PoliciesRequest> parse_policies_request(const json::object& body) {
     Members from(body);
     const std::string user = from.text("user");
     const std::string group = from.text("group");
-    PoliciesWish wish{user + group, user.empty(), from.names("policies")};
+    PoliciesRequest request{user + group, user.empty(), from.names("policies")};
     if (user.empty() == group.empty()) from.complain("user", R"(or "group" is needed, not both)");
-    if (wish.policies.empty()) from.complain("policies", "is missing");
-    return from.finish(std::move(wish));
+    if (request.policies.empty()) from.complain("policies", "is missing");
+    return from.finish(std::move(request));
 }
 
 Outcome<std::string> stored_form_of(std::string_view document) {
     constexpr auto kKind = access::PolicyKind::kIdentity;
     constexpr iam::FaultCode kMalformed{"XMinioMalformedIAMPolicy", 400};
-    std::string text = access::in_aws_form(base::plain_text(document).value_or(""), kKind);
+    std::string text = access::in_aws_form(base::normalize_text(document).value_or(""), kKind);
     auto good = iam::check_document(text, kKind, access::kMostOfManagedPolicy);
     if (!good) return iam::refuse(kMalformed, good.error().message);
-    if (const std::string why = access::why_not_as_in_minio(*good); !why.empty())
+    if (const std::string why = access::minio_incompatibility(*good); !why.empty())
         return iam::refuse(kMalformed, why);
-    text = access::with_minio_meaning(text);
+    text = access::with_minio_semantics(text);
     good = iam::check_document(text, kKind, access::kMostOfManagedPolicy);
     if (good) return text;
     return iam::refuse(kMalformed,

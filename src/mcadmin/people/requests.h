@@ -17,7 +17,7 @@ using Names = std::vector<std::string>;
 
 iam::Outcome<bool> is_off(std::string_view status);
 
-struct KeyWish {
+struct KeySpec {
     std::string user{};
     std::string id{};
     std::string secret{};
@@ -27,23 +27,23 @@ struct KeyWish {
     std::optional<std::string> policy{};        // as it is stored; empty: none
     std::optional<std::uint64_t> expires_ms{};  // 0: never
 };
-iam::Outcome<KeyWish> user_wish_in(const boost::json::object& body);
-iam::Outcome<KeyWish> new_key_in(const boost::json::object& body);
-iam::Outcome<KeyWish> key_update_in(const boost::json::object& body);
+iam::Outcome<KeySpec> parse_user_request(const boost::json::object& body);
+iam::Outcome<KeySpec> parse_new_key(const boost::json::object& body);
+iam::Outcome<KeySpec> parse_key_update(const boost::json::object& body);
 
-struct MembersWish {
+struct MembersRequest {
     std::string group{};
     Names members{};  // sorted, each once
     bool removes = false;
 };
-iam::Outcome<MembersWish> members_wish_in(const boost::json::object& body);
+iam::Outcome<MembersRequest> parse_members_request(const boost::json::object& body);
 
-struct PoliciesWish {
+struct PoliciesRequest {
     std::string holder{};
     bool is_group = false;
     Names policies{};
 };
-iam::Outcome<PoliciesWish> policies_wish_in(const boost::json::object& body);
+iam::Outcome<PoliciesRequest> parse_policies_request(const boost::json::object& body);
 
 // Converts a MinIO policy document to the one to store, which has the same meaning in Hamster.
 iam::Outcome<std::string> stored_form_of(std::string_view document);

@@ -1,7 +1,7 @@
 // Any bytes as the body of each request about identities.
 #include <cstdint>
 
-#include "access/minio_meaning.h"
+#include "access/minio_semantics.h"
 #include "base/assert.h"
 #include "mcadmin/call.h"
 #include "mcadmin/people/requests.h"
@@ -15,10 +15,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     }
     const auto body = mcadmin::object_in(text);
     if (!body) return 0;
-    for (const auto read : {user_wish_in, new_key_in, key_update_in}) {
-        if (const auto wish = read(*body)) HAMSTER_ASSERT(wish->secret.size() < size);
+    for (const auto read : {parse_user_request, parse_new_key, parse_key_update}) {
+        if (const auto request = read(*body)) HAMSTER_ASSERT(request->secret.size() < size);
     }
-    if (const auto wish = members_wish_in(*body)) HAMSTER_ASSERT(wish->members.size() < size);
-    if (const auto wish = policies_wish_in(*body)) HAMSTER_ASSERT(!wish->holder.empty());
+    if (const auto request = parse_members_request(*body))
+        HAMSTER_ASSERT(request->members.size() < size);
+    if (const auto request = parse_policies_request(*body))
+        HAMSTER_ASSERT(!request->holder.empty());
     return 0;
 }

@@ -2,59 +2,60 @@
 
 #include "admin/identities.h"
 #include "admin/ops/users.h"
-#include "mcadmin/people/holdings.h"
+#include "mcadmin/people/attachments.h"
 #include "mcadmin/people/key_plans.h"
 
 namespace hamster::mcadmin::people {
 
 namespace {
 
-Outcome<> check_is_another(const Scene& scene, const Entity& user) {
-    if (!scene.is_caller(user)) return {};
+Outcome<> check_is_another(const PlanContext& plan_context, const Entity& user) {
+    if (!plan_context.is_caller(user)) return {};
     return iam::refuse(kInvalidArgument, "You cannot disable or remove your own user.");
 }
 
 // IAM has no disabled users, so only the admin actions count: no IAM permission can undo what an
 // operator has switched.
-Outcome<> may_switch(const Scene& scene, const Entity& user, bool off) {
-    TRY(scene.require({{off ? "admin:DisableUser" : "admin:EnableUser"}}));
-    return off ? check_is_another(scene, user) : Outcome<>();
+Outcome<> may_switch(const PlanContext& plan_context, const Entity& user, bool off) {
+    TRY(plan_context.require({{off ? "admin:DisableUser" : "admin:EnableUser"}}));
+    return off ? check_is_another(plan_context, user) : Outcome<>();
 }
 
-Outcome<> plan_new_user(Scene& scene, const Entity& user, const KeyWish& wish) {
-    TRY(scene.require(
+Outcome<> plan_new_user(PlanContext& plan_context, const Entity& user, const KeySpec& request) {
+    TRY(plan_context.require(
         {{"admin:CreateUser"}, {{"iam:CreateUser", user}, {"iam:CreateAccessKey", user}}}));
     if (const auto good = admin::check_user_name(user.name()); !good)
         return iam::refuse(kInvalidArgument, good.error().context);
-    TRY(plan_user_with_key(scene, user, wish));
+    TRY(plan_user_with_key(plan_context, user, request));
     return {};
 }
 
-Outcome<> plan_password(Scene& scene, const Entity& user, KeyWish wish) {
-    TRY_ASSIGN(const auto key, scene.view->credential(user.name()));
+Outcome<> plan_password(PlanContext& plan_context, const Entity& user, KeySpec request) {
+    TRY_ASSIGN(const auto key, plan_context.view->credential(user.name()));
     if (!key || key->user_id() != user.id()) {
-        scene.deed.operation = "CreateKeyWithPair";
-        TRY(plan_new_key(scene, user, std::move(wish)));
+        plan_context.audit.operation = "CreateKeyWithPair";
+        TRY(plan_new_key(plan_context, user, std::move(request)));
         return {};
     }
-    scene.deed.operation = "UpdateKey";
-    if (key->is_inactive()) wish.is_off = false;
-    return plan_key_change(scene, user, *key, wish, scene.who->access_key_id == user.name());
+    plan_context.audit.operation = "UpdateKey";
+    if (key->is_inactive()) request.is_off = false;
+    return plan_key_change(plan_context, user, *key, request,
+                           plan_context.who->access_key_id == user.name());
 }
 
-Need need_to_see_user(const Entity& user) {
+RequiredActions need_to_see_user(const Entity& user) {
     return {{"admin:ListUsers"},
             {{"iam:GetUser", user},
              {"iam:ListAttachedUserPolicies", user},
              {"iam:ListGroupsForUser", user}}};
 }
 
-Outcome<json::object> user_json(const Scene& scene, const proto::User& row) {
+Outcome<json::object> user_json(const PlanContext& plan_context, const proto::User& row) {
     const Entity user = meta::entity_of(row);
     json::object out;
     out["status"] = row.disabled() ? "disabled" : "enabled";
     if (const std::string held = policies_text(user); !held.empty()) out["policyName"] = held;
-    TRY_ASSIGN(const auto groups, groups_of(scene, user));
+    TRY_ASSIGN(const auto groups, groups_of(plan_context, user));
     if (!groups.empty()) out["memberOf"] = names_json(groups);
     return out;
 }
@@ -62,69 +63,73 @@ Outcome<json::object> user_json(const Scene& scene, const proto::User& row) {
 }  // namespace
 
 // The secret comes first: the old one must not work for a moment when a user is enabled.
-Outcome<> add_user(Scene& scene, const std::string& name, const json::object& body) {
-    scene.deed = {"CreateUserWithPair", name};
-    TRY_ASSIGN(KeyWish wish, user_wish_in(body));
-    const std::optional<bool> off = std::exchange(wish.is_off, std::nullopt);
-    if (scene.step > 0) return set_user_status(scene, name, off == true ? "off" : "on");
+Outcome<> add_user(PlanContext& plan_context, const std::string& name, const json::object& body) {
+    plan_context.audit = {"CreateUserWithPair", name};
+    TRY_ASSIGN(KeySpec request, parse_user_request(body));
+    const std::optional<bool> off = std::exchange(request.is_off, std::nullopt);
+    if (plan_context.step > 0)
+        return set_user_status(plan_context, name, off == true ? "off" : "on");
     if (name == kUserOfRoot) return iam::refuse(kInvalidArgument, "This name is reserved.");
-    wish.id = name;
-    TRY_ASSIGN(const auto row, scene.view->user_by_name(name));
+    request.id = name;
+    TRY_ASSIGN(const auto row, plan_context.view->user_by_name(name));
     const Entity user = row ? meta::entity_of(*row) : blank(Entity::USER, name);
-    TRY(row ? plan_password(scene, user, wish) : plan_new_user(scene, user, wish));
+    TRY(row ? plan_password(plan_context, user, request)
+            : plan_new_user(plan_context, user, request));
     if (!off || *off == (row && row->disabled())) return {};
-    scene.has_more = true;
-    return may_switch(scene, user, *off);
+    plan_context.has_more = true;
+    return may_switch(plan_context, user, *off);
 }
 
-Outcome<> set_user_status(Scene& scene, const std::string& name, std::string_view status) {
+Outcome<> set_user_status(PlanContext& plan_context, const std::string& name,
+                          std::string_view status) {
     TRY_ASSIGN(const bool off, is_off(status));
-    scene.deed = {off ? "DisableUser" : "EnableUser", name};
-    TRY_ASSIGN(const Entity user, scene.find(Entity::USER, name));
-    TRY(may_switch(scene, user, off));
+    plan_context.audit = {off ? "DisableUser" : "EnableUser", name};
+    TRY_ASSIGN(const Entity user, plan_context.find(Entity::USER, name));
+    TRY(may_switch(plan_context, user, off));
     TRY(check_exists(user));
-    return admin::plan_disabling(*scene.view, name, off, scene.now_ms, scene.command);
+    return admin::plan_disabling(*plan_context.view, name, off, plan_context.now_ms,
+                                 plan_context.command);
 }
 
-Outcome<> remove_user(Scene& scene, const std::string& name) {
-    scene.deed = {"DeleteUser", name};
-    TRY_ASSIGN(scene.subject, scene.find(Entity::USER, name));
-    const Entity& user = scene.subject;
-    Need need{{"admin:DeleteUser"}, iam_needs_to_delete(user)};
-    need.iam.push_back({"iam:DeleteAccessKey", user});
-    TRY_ASSIGN(const auto groups, groups_of(scene, user));
-    for (const Entity& group : groups) need.iam.push_back({"iam:RemoveUserFromGroup", group});
-    TRY(scene.require(need));
+Outcome<> remove_user(PlanContext& plan_context, const std::string& name) {
+    plan_context.audit = {"DeleteUser", name};
+    TRY_ASSIGN(plan_context.subject, plan_context.find(Entity::USER, name));
+    const Entity& user = plan_context.subject;
+    RequiredActions required{{"admin:DeleteUser"}, iam_actions_to_delete(user)};
+    required.iam.push_back({"iam:DeleteAccessKey", user});
+    TRY_ASSIGN(const auto groups, groups_of(plan_context, user));
+    for (const Entity& group : groups) required.iam.push_back({"iam:RemoveUserFromGroup", group});
+    TRY(plan_context.require(required));
     TRY(check_exists(user));
-    TRY(check_is_another(scene, user));
-    TRY_ASSIGN(const auto keys, scene.keys_of_subject());
-    auto& erase = *scene.change().mutable_erase_user();
+    TRY(check_is_another(plan_context, user));
+    TRY_ASSIGN(const auto keys, plan_context.keys_of_subject());
+    auto& erase = *plan_context.change().mutable_erase_user();
     erase.set_user_id(user.id());
     for (const proto::Credential& key : keys) erase.add_keys(key.access_key_id());
     return {};
 }
 
-Outcome<> show_user(Scene& scene, const std::string& name) {
-    TRY_ASSIGN(const auto row, scene.view->user_by_name(name));
+Outcome<> show_user(PlanContext& plan_context, const std::string& name) {
+    TRY_ASSIGN(const auto row, plan_context.view->user_by_name(name));
     const Entity user = row ? meta::entity_of(*row) : blank(Entity::USER, name);
-    Need need = need_to_see_user(user);
-    need.in_minio = {"admin:GetUser"};
-    need.is_own = scene.is_caller(user);
-    TRY(scene.require(need));
+    RequiredActions required = need_to_see_user(user);
+    required.in_minio = {"admin:GetUser"};
+    required.is_own = plan_context.is_caller(user);
+    TRY(plan_context.require(required));
     if (!row) return check_exists(user);
-    TRY_ASSIGN(scene.answer, user_json(scene, *row));
+    TRY_ASSIGN(plan_context.answer, user_json(plan_context, *row));
     return {};
 }
 
-Outcome<> list_users(Scene& scene) {
-    TRY(scene.require({{"admin:ListUsers"}, {{"iam:ListUsers", blank(Entity::USER)}}}));
-    TRY_ASSIGN(const auto rows, scene.view->users());
-    json::object& all = scene.answer.emplace_object();
+Outcome<> list_users(PlanContext& plan_context) {
+    TRY(plan_context.require({{"admin:ListUsers"}, {{"iam:ListUsers", blank(Entity::USER)}}}));
+    TRY_ASSIGN(const auto rows, plan_context.view->users());
+    json::object& all = plan_context.answer.emplace_object();
     for (const proto::User& row : rows) {
         const Entity user = meta::entity_of(row);
-        if (stands_for_root(user)) continue;
-        TRY(scene.require(need_to_see_user(user)));
-        TRY_ASSIGN(all[row.name()], user_json(scene, row));
+        if (is_root_account_holder(user)) continue;
+        TRY(plan_context.require(need_to_see_user(user)));
+        TRY_ASSIGN(all[row.name()], user_json(plan_context, row));
     }
     return {};
 }

@@ -45,7 +45,7 @@ std::unexpected<iam::Fault> fault_about_bucket(iam::Fault fault) {
     return std::unexpected(std::move(fault));
 }
 
-Answered set_bucket_quota(Call* call) {
+ReplyTask set_bucket_quota(Call* call) {
     CO_TRY_ASSIGN(const std::uint64_t bytes, quota_bytes_in(call->body));
     admin::QuotaChange change{.holder = {"bucket", call->param("bucket")}};
     if (bytes == 0) {
@@ -53,14 +53,14 @@ Answered set_bucket_quota(Call* call) {
     } else {
         change.set.bytes = bytes;
     }
-    auto changed = co_await call->ask(admin::set_quota, std::move(change));
+    auto changed = co_await call->run_operation(admin::set_quota, std::move(change));
     if (!changed) co_return fault_about_bucket(changed.error());
     co_return s3::Reply();
 }
 
-Answered get_bucket_quota(Call* call) {
+ReplyTask get_bucket_quota(Call* call) {
     const admin::UsageRequest request{.bucket = call->param("bucket")};
-    auto usage = co_await call->ask(admin::list_bucket_usage, request);
+    auto usage = co_await call->run_operation(admin::list_bucket_usage, request);
     if (!usage) co_return fault_about_bucket(usage.error());
     const auto bytes = usage->rows.at(0).quota.value_or(admin::QuotaLimits()).bytes;
     boost::json::object quota{

@@ -118,8 +118,9 @@ boost::json::object info_of(const admin::NodeStatus& here, const admin::LeaderVi
 }
 
 // Scripts wait until it succeeds: so it fails while clients would.
-Answered server_info(Call* call) {
-    CO_TRY_ASSIGN(admin::Status status, co_await call->ask(admin::get_status, admin::Nothing()));
+ReplyTask server_info(Call* call) {
+    CO_TRY_ASSIGN(admin::Status status,
+                  co_await call->run_operation(admin::get_status, admin::Nothing()));
     const admin::ClusterStatus cluster = std::move(status.cluster).value_or(admin::ClusterStatus());
     if (!status.here.ready || !cluster.view) {
         co_return iam::refuse(kUnavailable, "This node is not ready: " +
@@ -138,7 +139,7 @@ Answered server_info(Call* call) {
 
 // Scripts restart MinIO so that a webhook begins to work. They go on; the answer is that of a dry
 // run, and says why in the only text that mc passes on without calling a server offline.
-Answered control_service(Call* call) {
+ReplyTask control_service(Call* call) {
     if (call->param("action") != "restart") {
         co_return iam::refuse(iam::kNotImplemented, s3::advice_for_minio_path("admin/v3/service"));
     }

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "mcadmin/config_line.h"
 #include "mcadmin/route.h"
 #include "meta/view/feed_targets.h"
@@ -81,14 +81,14 @@ Task<Outcome<bool>> has_webhook(const Call* call, std::string name) {
     co_return target.has_value();
 }
 
-Answered put_webhook(const Call* call, ConfigLine line) {
+ReplyTask put_webhook(const Call* call, ConfigLine line) {
     CO_TRY_ASSIGN(admin::WebhookRequest request, webhook_request_in(line));
     CO_TRY_ASSIGN(const bool exists, co_await has_webhook(call, request.name));
     if (!exists && !request.url)
         co_return iam::refuse(kBadConfig, "A new webhook needs endpoint=URL.");
     if (!exists) request.dialect = "minio";
     const auto handler = exists ? admin::change_webhook : admin::add_webhook;
-    auto saved = co_await call->ask(handler, std::move(request));
+    auto saved = co_await call->run_operation(handler, std::move(request));
     if (!saved && saved.error().message.contains("-no-token")) {
         saved.error().message = "The token was given for another server. Set auth_token again.";
     }
@@ -96,7 +96,7 @@ Answered put_webhook(const Call* call, ConfigLine line) {
     co_return config_applied();
 }
 
-Answered set_config(Call* call) {
+ReplyTask set_config(Call* call) {
     CO_TRY(co_await call->admit(&admin::operation_of(admin::add_webhook)));
     CO_TRY_ASSIGN(auto text, co_await call->open_body());
     CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_line(text)));
@@ -107,7 +107,7 @@ Answered set_config(Call* call) {
     co_return reply;
 }
 
-Answered reset_config(Call* call) {
+ReplyTask reset_config(Call* call) {
     CO_TRY(co_await call->admit(&admin::operation_of(admin::remove_webhook)));
     CO_TRY_ASSIGN(auto text, co_await call->open_body());
     CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(text)));
@@ -116,7 +116,7 @@ Answered reset_config(Call* call) {
         co_return reply;
     }
     const admin::WebhookRemoval removal{.name = webhook_named_in(line)};
-    auto removed = co_await call->ask(admin::remove_webhook, removal);
+    auto removed = co_await call->run_operation(admin::remove_webhook, removal);
     if (removed) co_return config_applied();
     iam::Fault& fault = removed.error();
     if (fault.code.name == kNotFound.name) {
@@ -129,10 +129,11 @@ Answered reset_config(Call* call) {
     co_return std::unexpected(std::move(fault));
 }
 
-Answered get_config(Call* call) {
+ReplyTask get_config(Call* call) {
     CO_TRY_ASSIGN(const ConfigLine line, about_webhooks(parse_config_keys(call->param("key"))));
     if (!line.values.empty()) co_return iam::refuse(kBadConfig, "Name one webhook, and no keys.");
-    CO_TRY_ASSIGN(auto listed, co_await call->ask(admin::list_webhooks, admin::Nothing()));
+    CO_TRY_ASSIGN(auto listed,
+                  co_await call->run_operation(admin::list_webhooks, admin::Nothing()));
     // In MinIO, the target without a name is always there.
     std::string unnamed = fmt::format("{} enable=off endpoint=\n", kWebhookSubsystem);
     std::string text;

@@ -6,8 +6,8 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/planted.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/disk_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/txn.h"
 #include "meta/feed/append.h"
 #include "meta/feed/command_record.h"
@@ -15,16 +15,16 @@
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
-#include "meta/transfer/accounts.h"
-#include "meta/transfer/batons.h"
-#include "meta/transfer/doubts.h"
-#include "meta/transfer/following.h"
+#include "meta/transfer/fencing_tokens.h"
 #include "meta/transfer/foreign.h"
 #include "meta/transfer/imports.h"
+#include "meta/transfer/link_divergence.h"
 #include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
+#include "meta/transfer/replica_accounting.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/site_guard.h"
+#include "meta/transfer/site_settings.h"
 #include "meta/transfer/withheld.h"
 #include "proto/raft.pb.h"
 #include "raft/core.h"
@@ -40,7 +40,7 @@ constexpr std::uint64_t kMaxStampMs = (std::uint64_t{1} << 48) - 1;  // what a U
 
 // One switch, so that the compiler names a case that is missing.
 // NOLINTNEXTLINE(readability-function-size)
-Answered dispatch(Txn& txn, const Command& command) {
+CommandResult dispatch(Txn& txn, const Command& command) {
     switch (command.body_case()) {
         case Command::kCreateBucket:
             return apply_create_bucket(txn, command.create_bucket());
@@ -119,7 +119,7 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kCountUsage:
             return apply_count_usage(txn, command.count_usage());
         case Command::kHearDescription:
-            return apply_hear_description(txn, command.hear_description());
+            return apply_received_description(txn, command.hear_description());
         case Command::kNoteFollowing:
             return apply_note_following(txn, command.note_following());
         case Command::kSetQuota:
@@ -200,7 +200,7 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kSweepLink:
             return apply_sweep_link(txn, command.sweep_link());
         case Command::kPutBaton:
-            return apply_put_baton(txn, command.put_baton());
+            return apply_put_fencing_token(txn, command.put_baton());
         case Command::kSettleCopies:
             return apply_settle_copies(txn, command.settle_copies());
         case Command::kBeginImport:
@@ -210,7 +210,7 @@ Answered dispatch(Txn& txn, const Command& command) {
         case Command::kSteerImport:
             return apply_steer_import(txn, command.steer_import());
         case Command::kRestLifecycle:
-            return apply_rest_lifecycle(txn, command.rest_lifecycle());
+            return apply_pause_lifecycle(txn, command.rest_lifecycle());
         case Command::kNoteComparison:
             return apply_note_comparison(txn, command.note_comparison());
         case Command::kRenewCurrent:
@@ -227,7 +227,7 @@ Answered dispatch(Txn& txn, const Command& command) {
 
 // Whoever builds a command checks the cluster's format level first. A command that is used too
 // early would stop a replica that runs an older release.
-Answered dispatch_at_level(Txn& txn, const Command& command) {
+CommandResult dispatch_at_level(Txn& txn, const Command& command) {
     if (command.level() > kFirstLevel) {
         TRY_ASSIGN(const std::uint32_t level, load_level(txn));
         if (command.level() > level) {
@@ -236,7 +236,7 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
                             " while the cluster is at " + std::to_string(level));
         }
     }
-    TRY_ASSIGN(const auto barred, judge_at_site(txn, command));
+    TRY_ASSIGN(const auto barred, check_site_is_writable(txn, command));
     if (barred) return *barred;
     TRY_ASSIGN(const auto refusal, judge_change_by_role(txn, command));
     if (refusal) return *refusal;
@@ -245,7 +245,7 @@ Answered dispatch_at_level(Txn& txn, const Command& command) {
     TRY(record_command(txn, command));  // first, while what it removes still has a name
     TRY_ASSIGN(Answer answer, dispatch(txn, command));
     if (answer.status() != Answer::OK) return answer;
-    TRY(account_for(txn, command));
+    TRY(update_replica_accounting(txn, command));
     return answer;
 }
 
@@ -278,20 +278,20 @@ std::optional<Answer> judge_request(const Txn& txn, const Command& command) {
 }
 
 // Inconsistent rows are the same in every replica, and so is this refusal.
-Answered refuse_contradiction(Txn& txn, Answered answer) {
+CommandResult refuse_contradiction(Txn& txn, CommandResult answer) {
     if (answer || answer.error().code != Code::kContradiction) return answer;
     txn.note(answer.error());
     return refuse(Answer::CONTRADICTION, answer.error().context);
 }
 
 // What the command does; its changes are in `txn`, or none are.
-Answered answer_of(Txn& txn, proto::Applied& state, const Command& command) {
+CommandResult answer_of(Txn& txn, proto::Applied& state, const Command& command) {
     if (auto refusal = judge_request(txn, command)) return *refusal;
     const std::string row = request_row(*base::RequestId::from_bytes(command.request_id()));
     auto answer = txn.load<Answer>(row);
     if (answer && *answer) return **answer;
     auto judged =
-        answer ? dispatch_at_level(txn, command) : Answered(std::unexpected(answer.error()));
+        answer ? dispatch_at_level(txn, command) : CommandResult(std::unexpected(answer.error()));
     TRY_ASSIGN(auto known, refuse_contradiction(txn, std::move(judged)));
     if (known.status() != Answer::OK) txn.discard();
     TRY(note_move(txn, command, known, state.stamp_ms()));
@@ -329,7 +329,7 @@ Result<proto::Applied> parse_applied(const RowValue& bytes) {
     return state;
 }
 
-void count_contradictions(Txn& txn, const EntryMark& mark, proto::Applied& state) {
+void count_contradictions(Txn& txn, const EntryPosition& mark, proto::Applied& state) {
     const Txn::Noted& noted = txn.noted();
     if (noted.count == 0) return;
     state.set_contradictions(state.contradictions() + noted.count);
@@ -342,7 +342,7 @@ void count_contradictions(Txn& txn, const EntryMark& mark, proto::Applied& state
 
 // If an older release applied entries without the checksum, it starts again with the changes from
 // here on.
-Result<void> sum_up(const Txn& txn, const EntryMark& mark, proto::Applied& state) {
+Result<void> sum_up(const Txn& txn, const EntryPosition& mark, proto::Applied& state) {
     if (!txn.keeps_sum()) return {};
     TRY_ASSIGN(const std::uint64_t change, txn.change_of_sum());
     const bool goes_on = state.own().summed_index() == state.index();
@@ -354,7 +354,7 @@ Result<void> sum_up(const Txn& txn, const EntryMark& mark, proto::Applied& state
 }
 
 // The changes of an entry are committed atomically with the applied index.
-Result<void> commit(Txn& txn, const EntryMark& mark, proto::Applied state) {
+Result<void> commit(Txn& txn, const EntryPosition& mark, proto::Applied state) {
     HAMSTER_ASSERT(mark.index.value == state.index() + 1, mark.index.value, state.index());
     TRY(sum_up(txn, mark, state));
     state.set_index(mark.index.value);
@@ -365,7 +365,7 @@ Result<void> commit(Txn& txn, const EntryMark& mark, proto::Applied state) {
     return txn.commit();
 }
 
-Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
+Result<Answer> apply_nothing(WriteBuffer& staging, const EntryPosition& mark) {
     TRY_ASSIGN(auto state, applied(staging));
     Txn txn(staging, mark.index, times_in(state));
     TRY(commit(txn, mark, std::move(state)));
@@ -373,7 +373,7 @@ Result<Answer> apply_nothing(Staging& staging, const EntryMark& mark) {
 }
 
 // Every replica has the same bytes and cannot read them.
-Result<Answer> apply_unreadable(Staging& staging, const EntryMark& mark) {
+Result<Answer> apply_unreadable(WriteBuffer& staging, const EntryPosition& mark) {
     TRY_ASSIGN(auto state, applied(staging));
     Txn txn(staging, mark.index, times_in(state));
     const std::string what = "log entry " + std::to_string(mark.index.value) + " cannot be read";
@@ -384,7 +384,7 @@ Result<Answer> apply_unreadable(Staging& staging, const EntryMark& mark) {
 
 // Records the membership from this entry on, and what a recovery means for the other members.
 // Releases before 0.7.0 removed them: their entries name these as `lost`.
-Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
+Result<Answer> apply_membership(WriteBuffer& staging, const EntryPosition& mark,
                                 const proto::Entry& entry) {
     proto::Membership members;
     if (!members.ParseFromString(entry.payload()) || !raft::members_from(members)) {
@@ -417,8 +417,8 @@ Result<Answer> apply_membership(Staging& staging, const EntryMark& mark,
 // A RaiseLevel that misses a member is refused in the same way by every release. That member joined
 // after the others had promised the new level, perhaps with an older release, and must be able to
 // continue.
-Result<std::uint32_t> level_to_apply(Staging& staging, const Command& command,
-                                     const EntryMark& mark) {
+Result<std::uint32_t> level_to_apply(WriteBuffer& staging, const Command& command,
+                                     const EntryPosition& mark) {
     if (command.raise_level().level() <= staging.level()) return command.level();
     const Txn txn(staging, mark.index, {});
     TRY_ASSIGN(const bool have_all, are_all_members(txn, command.raise_level().members()));
@@ -427,7 +427,7 @@ Result<std::uint32_t> level_to_apply(Staging& staging, const Command& command,
 
 // A command or field of a later release would be skipped, and this replica would diverge. A
 // RaiseLevel precedes it, and says which release knows it.
-Result<void> check_known(Staging& staging, const Command& command, const EntryMark& mark) {
+Result<void> check_known(WriteBuffer& staging, const Command& command, const EntryPosition& mark) {
     TRY_ASSIGN(const std::uint32_t needed, level_to_apply(staging, command, mark));
     const bool has_unknown_body =
         !is_known(command) && !command.GetReflection()->GetUnknownFields(command).empty();
@@ -458,7 +458,7 @@ proto::Answer refuse(Answer::Status status, std::string detail) {
     return answer;
 }
 
-Result<Answer> apply(Staging& staging, const EntryMark& mark, const Command& command) {
+Result<Answer> apply(WriteBuffer& staging, const EntryPosition& mark, const Command& command) {
     TRY_ASSIGN(auto state, applied(staging));
     // Cluster time never goes back, whatever a command says.
     const std::uint64_t stamp = command.stamp_ms() > kMaxStampMs
@@ -495,9 +495,9 @@ Result<Command> decode_command(base::Bytes payload) {
     return command;
 }
 
-Result<Answer> apply_entry(Staging& staging, const proto::Entry& entry,
+Result<Answer> apply_entry(WriteBuffer& staging, const proto::Entry& entry,
                            const std::function<void(Command&)>& look) {
-    const EntryMark mark{{entry.index()}, {entry.term()}, entry.chain()};
+    const EntryPosition mark{{entry.index()}, {entry.term()}, entry.chain()};
     if (entry.kind() == proto::Entry::CONFIGURATION) return apply_membership(staging, mark, entry);
     if (entry.kind() != proto::Entry::COMMAND) return apply_nothing(staging, mark);
     auto command = decode_command(base::as_bytes(entry.payload()));
@@ -512,7 +512,7 @@ Result<proto::Applied> applied(const kv::Store& store) {
     return parse_applied(bytes);
 }
 
-Result<proto::Applied> applied(const Staging& staging) {
+Result<proto::Applied> applied(const WriteBuffer& staging) {
     TRY_ASSIGN(const RowValue* const bytes, staging.find(system_row("applied")));
     return parse_applied(*bytes);
 }

@@ -18,27 +18,28 @@ namespace hamster::meta {
 
 // The position of the entry that is applied. `term` and `chain`, the log hash, are 0 where there is
 // no log.
-struct EntryMark {
+struct EntryPosition {
     base::LogIndex index;
     base::Term term;
     std::uint64_t chain;
-    EntryMark(base::LogIndex i, base::Term t = {}, std::uint64_t c = 0)
+    EntryPosition(base::LogIndex i, base::Term t = {}, std::uint64_t c = 0)
         : index(i), term(t), chain(c) {}
 };
 
 // Applies one command. Its changes, the applied index and its cached result are staged together or
-// not at all, and take effect with Staging::write(). A repeated request id changes nothing and
+// not at all, and take effect with WriteBuffer::write(). A repeated request id changes nothing and
 // returns the first result. If rows are inconsistent, the status is CONTRADICTION, and only the
 // count of such refusals changes; DropGarbage, SettleSlots and FillSlots still do the rest of their
 // work. Errors are those of this node's store (kIo, kNoSpace, kCorrupt): the replica must stop.
 // Entries are applied in log order without gaps: the index is applied_index() + 1.
-Result<proto::Answer> apply(Staging& staging, const EntryMark& mark, const proto::Command& command);
+Result<proto::Answer> apply(WriteBuffer& staging, const EntryPosition& mark,
+                            const proto::Command& command);
 
 // The same for a log entry of any kind: a command, a membership change or a no-op. An unreadable
 // payload is a CONTRADICTION. `look` is called with the command first. kUnsupported: the entry has
 // a format level that this replica does not know. Nothing is staged then, the replica must stop
 // before the entry, and the error says which release can continue.
-Result<proto::Answer> apply_entry(Staging& staging, const proto::Entry& entry,
+Result<proto::Answer> apply_entry(WriteBuffer& staging, const proto::Entry& entry,
                                   const std::function<void(proto::Command&)>& look = {});
 // Whether this build knows the kind of the command.
 bool is_known(const proto::Command& command);
@@ -48,7 +49,7 @@ Result<proto::Command> decode_command(base::Bytes payload);
 
 // Returns the store's record of its last applied entry; all zero in a new store.
 Result<proto::Applied> applied(const kv::Store& store);
-Result<proto::Applied> applied(const Staging& staging);
+Result<proto::Applied> applied(const WriteBuffer& staging);
 // The last applied index in the store; 0 in a new one.
 Result<base::LogIndex> applied_index(const kv::Store& store);
 

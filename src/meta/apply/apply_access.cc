@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/session_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -18,7 +18,7 @@ using Answer = proto::Answer;
 // More than one, so that the backlog shrinks.
 constexpr std::size_t kForgetSessionsPerCommand = 16;
 
-Answered put_user_entity(Txn& txn, const UserId& id, const proto::Entity& entity) {
+CommandResult put_user_entity(Txn& txn, const UserId& id, const proto::Entity& entity) {
     TRY_ASSIGN(const auto old, txn.load<proto::User>(user_row(id)));
     proto::PutUser put;
     proto::User& user = *put.mutable_user();
@@ -70,7 +70,7 @@ Result<proto::Entity> as_stored(const Txn& txn, proto::Entity entity,
     return entity;
 }
 
-Answered put_entity(Txn& txn, const proto::Entity& entity) {
+CommandResult put_entity(Txn& txn, const proto::Entity& entity) {
     const auto id = UserId::from_bytes(entity.id());
     if (!id || id->is_zero() || entity.name().empty() || entity.name().size() > kMaxEntityName ||
         entity.kind() < proto::Entity::USER || entity.kind() > proto::Entity::PROVIDER) {
@@ -100,7 +100,8 @@ Answered put_entity(Txn& txn, const proto::Entity& entity) {
 }
 
 // If the key is refused, the user is not created either.
-Answered put_user_with_key(Txn& txn, const proto::Entity& user, const proto::PutCredential& put) {
+CommandResult put_user_with_key(Txn& txn, const proto::Entity& user,
+                                const proto::PutCredential& put) {
     const auto id = UserId::from_bytes(user.id());
     if (!id || user.kind() != proto::Entity::USER || put.credential().user_id() != user.id()) {
         return refuse(Answer::INVALID_REQUEST, "a first key needs its user");
@@ -112,7 +113,7 @@ Answered put_user_with_key(Txn& txn, const proto::Entity& user, const proto::Put
     return apply_put_credential(txn, put);
 }
 
-Answered erase_entity(Txn& txn, const std::string& id) {
+CommandResult erase_entity(Txn& txn, const std::string& id) {
     TRY_ASSIGN(const auto row, row_of_entity(txn, id));
     if (!row) {
         proto::DeleteUser user;
@@ -124,20 +125,20 @@ Answered erase_entity(Txn& txn, const std::string& id) {
     return next_access_revision(txn);
 }
 
-Answered set_key_status(Txn& txn, const proto::ChangeAccess::KeyStatus& status) {
+CommandResult set_key_status(Txn& txn, const proto::ChangeAccess::KeyStatus& status) {
     const std::string row = credential_row(status.access_key_id());
     TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));
     if (!key) return refuse(Answer::NO_SUCH_CREDENTIAL);
     TRY_ASSIGN(const std::uint64_t stopped_ms,
-               next_stop(txn, key->stopped_ms(), status.stopped_ms(),
-                         key->is_inactive() != status.is_inactive()));
+               next_stopped_ms(txn, key->stopped_ms(), status.stopped_ms(),
+                               key->is_inactive() != status.is_inactive()));
     key->set_stopped_ms(stopped_ms);
     key->set_is_inactive(status.is_inactive());
     txn.put(row, *key);
     return next_access_revision(txn);
 }
 
-Answered set_key_name(Txn& txn, const proto::ChangeAccess::KeyName& named) {
+CommandResult set_key_name(Txn& txn, const proto::ChangeAccess::KeyName& named) {
     const std::string row = credential_row(named.access_key_id());
     TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));
     if (!key) return refuse(Answer::NO_SUCH_CREDENTIAL);
@@ -164,7 +165,7 @@ Result<void> forget_sessions(Txn& txn, std::uint64_t before_ms, const std::strin
 
 }  // namespace
 
-Answered next_access_revision(Txn& txn) {
+CommandResult next_access_revision(Txn& txn) {
     // Replicas of older releases write no such row, and do not look at the level here.
     const auto level = load_level(txn);
     if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
@@ -176,7 +177,7 @@ Answered next_access_revision(Txn& txn) {
     return Answer{};
 }
 
-Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command) {
+CommandResult apply_change_access(Txn& txn, const proto::ChangeAccess& command) {
     TRY_ASSIGN(const auto revision, txn.get(system_row("access")));
     if (command.revision() != revision.value_or("")) return refuse(Answer::ACCESS_CHANGED);
     if (command.has_first_key()) return put_user_with_key(txn, command.put(), command.first_key());
@@ -203,7 +204,7 @@ Answered apply_change_access(Txn& txn, const proto::ChangeAccess& command) {
     return refuse(Answer::INVALID_REQUEST, "no change");
 }
 
-Answered apply_put_session(Txn& txn, const proto::PutSession& command) {
+CommandResult apply_put_session(Txn& txn, const proto::PutSession& command) {
     const proto::Credential& key = command.credential();
     if (!key.access_key_id().starts_with(temporary_key_prefix(key.expires_ms())) ||
         key.expires_ms() == 0 || key.sealed_secret().empty() || !key.has_session()) {
@@ -221,7 +222,7 @@ Answered apply_put_session(Txn& txn, const proto::PutSession& command) {
     return Answer{};
 }
 
-Answered apply_end_session(Txn& txn, const proto::EndSession& command) {
+CommandResult apply_end_session(Txn& txn, const proto::EndSession& command) {
     if (command.session_id().size() != 16) {
         return refuse(Answer::INVALID_REQUEST, "malformed session");
     }
@@ -239,7 +240,7 @@ Answered apply_end_session(Txn& txn, const proto::EndSession& command) {
 
 // The access revision does not advance: no change is planned from a last use, and no cache holds
 // one.
-Answered apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command) {
+CommandResult apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command) {
     for (const proto::NoteKeyUses::Use& use : command.uses()) {
         const std::string row = credential_row(use.access_key_id());
         TRY_ASSIGN(auto key, txn.load<proto::Credential>(row));

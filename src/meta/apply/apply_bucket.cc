@@ -3,8 +3,8 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/bypasses.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/references.h"
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/held_buckets.h"
@@ -55,7 +55,7 @@ Result<std::uint32_t> level_for_new_bucket(const Txn& txn) {
     return level;
 }
 
-Answered name_is_taken(const Txn& txn, const std::string& name, const std::string& owner) {
+CommandResult name_is_taken(const Txn& txn, const std::string& name, const std::string& owner) {
     TRY_ASSIGN(const auto present, txn.load<proto::Bucket>(bucket_row(name)));
     if (!present) return Answer{};
     return refuse(present->owner() == owner ? Answer::BUCKET_ALREADY_OWNED_BY_YOU
@@ -63,7 +63,7 @@ Answered name_is_taken(const Txn& txn, const std::string& name, const std::strin
 }
 
 // Uploads in progress do not keep a bucket alive; they are aborted with it.
-Answered abort_uploads(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters) {
+CommandResult abort_uploads(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters) {
     const std::string prefix = uploads_of_bucket(bucket);
     TRY_ASSIGN(const auto rows,
                txn.scan(prefix, after_prefix(prefix), kMaxPartsPerBucketDelete + 1));
@@ -147,7 +147,7 @@ void put_bucket(Txn& txn, const BucketId& id, const BucketRows& rows) {
     txn.put(bucket_counters_row(id), rows.counters);
 }
 
-Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
+CommandResult apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
     const auto id = BucketId::from_bytes(command.bucket_id());
     const auto owner = UserId::from_bytes(command.owner());
     if (!id || !owner || command.name().empty()) {
@@ -178,7 +178,7 @@ Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
         counters.set_versioning(proto::VERSIONING_ENABLED);
         bucket.mutable_lock();
         counters.mutable_lock();
-        TRY(begin_unheld(txn, counters));
+        TRY(exempt_from_past_recoveries(txn, counters));
     }
     txn.put(bucket_row(command.name()), bucket);
     txn.put(bucket_id_row(*id), command.name());
@@ -190,7 +190,7 @@ Answered apply_create_bucket(Txn& txn, const proto::CreateBucket& command) {
     return answer;
 }
 
-Answered apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
+CommandResult apply_delete_bucket(Txn& txn, const proto::DeleteBucket& command) {
     const auto id = BucketId::from_bytes(command.bucket_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
     TRY_ASSIGN(auto counters, load_counters(txn, *id));

@@ -1,6 +1,6 @@
 // Settings of buckets: one row each, while somebody has set it.
-#include "meta/apply/apply_parts.h"
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
+#include "meta/apply/handlers.h"
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -20,7 +20,8 @@ using Answer = proto::Answer;
 constexpr std::size_t kMaxKinds = 64;  // more than S3 has
 
 // Writers to the bucket must know that it has lifecycle rules.
-Answered follow_lifecycle(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
+CommandResult follow_lifecycle(Txn& txn, const BucketId& id,
+                               const proto::PutBucketSetting& command) {
     if (command.has_setting() && !is_valid(command.setting().lifecycle())) {
         return refuse(Answer::INVALID_REQUEST, "malformed lifecycle rules");
     }
@@ -29,12 +30,12 @@ Answered follow_lifecycle(Txn& txn, const BucketId& id, const proto::PutBucketSe
     rows->bucket.set_has_lifecycle(command.has_setting());
     rows->counters.set_has_lifecycle(command.has_setting());
     put_bucket(txn, id, *rows);
-    if (command.has_setting()) note_bucket(txn, id);
+    if (command.has_setting()) schedule_bucket_check(txn, id);
     return Answer{};
 }
 
 // Requests to buckets without a policy, ACLs or recorded reads do not look for them.
-Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
+CommandResult follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
     const proto::BucketSetting& setting = command.setting();
     if (setting.policy().document().size() > kMaxPolicyBytes ||
         static_cast<std::size_t>(setting.acl().grants_size()) > kMaxGrants) {
@@ -54,7 +55,8 @@ Answered follow_access(Txn& txn, const BucketId& id, const proto::PutBucketSetti
 }
 
 // Writers of bodies find the mode in the bucket's row.
-Answered follow_compression(Txn& txn, const BucketId& id, const proto::PutBucketSetting& command) {
+CommandResult follow_compression(Txn& txn, const BucketId& id,
+                                 const proto::PutBucketSetting& command) {
     const proto::Compression& wanted = command.setting().compression();
     if (!proto::Compression::Mode_IsValid(wanted.mode())) {
         return refuse(Answer::INVALID_REQUEST, "unknown mode of compression");
@@ -95,7 +97,7 @@ Result<std::optional<Answer>> judge_new_key(const Txn& txn, std::string_view key
     return refuse(Answer::INVALID_REQUEST, std::string(kSlashedKeyRefusal));
 }
 
-Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {
+CommandResult apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {
     if (command.settings().has_max_retention() && !is_valid(command.settings().max_retention())) {
         return refuse(Answer::INVALID_REQUEST, "malformed limit of retention");
     }
@@ -113,7 +115,7 @@ Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& c
         TRY_ASSIGN(const auto before, load_cluster_settings(txn));
         if (!before.drops_first_slash()) {
             TRY_ASSIGN(const auto rows, txn.rows_before());
-            TRY_ASSIGN(const auto why, why_slashes_stay(*rows));
+            TRY_ASSIGN(const auto why, why_slash_cannot_be_dropped(*rows));
             if (why) return refuse(Answer::INVALID_REQUEST, *why);
         }
     }
@@ -121,7 +123,7 @@ Answered apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& c
     return Answer{};
 }
 
-Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& command) {
+CommandResult apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& command) {
     const auto id = BucketId::from_bytes(command.bucket_id());
     const auto kind = static_cast<std::uint32_t>(command.setting().setting_case());
     if (!id || command.kind() == 0 || (command.has_setting() && kind != command.kind())) {
@@ -158,7 +160,7 @@ Answered apply_put_bucket_setting(Txn& txn, const proto::PutBucketSetting& comma
     return Answer{};
 }
 
-Answered put_first_settings(
+CommandResult put_first_settings(
     Txn& txn, const BucketId& bucket,
     const google::protobuf::RepeatedPtrField<proto::BucketSetting>& settings) {
     for (const proto::BucketSetting& setting : settings) {

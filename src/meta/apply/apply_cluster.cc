@@ -1,7 +1,7 @@
 // Applies the commands that found the cluster's trust, store join tokens and admit nodes. A token
 // admits only one node.
 #include "crypto/certificate.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/counts/blob_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -54,8 +54,8 @@ constexpr std::uint32_t kRepeatsJoinWithNewTokenFrom = 7;  // level
 // The node is a member already. Its own retry gets the same result as the first time, whatever has
 // become of the token since; anybody else who uses its id is refused. It may come with a new token,
 // because the first one is useless once the CA has been replaced.
-Answered readmit(Txn& txn, proto::Node member, proto::JoinToken token,
-                 const proto::AdmitNode& command) {
+CommandResult readmit(Txn& txn, proto::Node member, proto::JoinToken token,
+                      const proto::AdmitNode& command) {
     const bool is_other_token = member.token_id() != command.token_id();
     TRY_ASSIGN(const std::uint32_t level,
                is_other_token ? load_level(txn) : Result<std::uint32_t>(kFirstLevel));
@@ -75,14 +75,14 @@ Answered readmit(Txn& txn, proto::Node member, proto::JoinToken token,
     return answer;
 }
 
-Answered admit(Txn& txn, proto::JoinToken token, const proto::AdmitNode& command) {
+CommandResult admit(Txn& txn, proto::JoinToken token, const proto::AdmitNode& command) {
     if (!token.used_by().empty()) {
         return refuse(Answer::TOKEN_USED, "the token was used by another node: mint a new one");
     }
     if (has_expired(txn, token)) {
         return refuse(Answer::TOKEN_EXPIRED, "the token has expired: mint a new one");
     }
-    TRY_ASSIGN(const auto refusal, judge_newcomer(txn, command.node()));
+    TRY_ASSIGN(const auto refusal, check_new_member(txn, command.node()));
     if (refusal) return *refusal;
     proto::Node node = command.node();
     node.set_token_id(token.token_id());
@@ -94,7 +94,7 @@ Answered admit(Txn& txn, proto::JoinToken token, const proto::AdmitNode& command
 
 }  // namespace
 
-Answered apply_found_trust(Txn& txn, const proto::FoundTrust& command) {
+CommandResult apply_found_trust(Txn& txn, const proto::FoundTrust& command) {
     const std::string row = system_row("trust");
     TRY_ASSIGN(const bool founded, txn.exists(row));
     if (founded) return refuse(Answer::TRUST_EXISTS);
@@ -103,7 +103,7 @@ Answered apply_found_trust(Txn& txn, const proto::FoundTrust& command) {
     }
     TRY_ASSIGN(const std::uint32_t secret, present_secret(txn));
     if (command.trust().secret() != secret) return refuse_secret();
-    TRY_ASSIGN(const auto refusal, judge_newcomer(txn, command.founder()));
+    TRY_ASSIGN(const auto refusal, check_new_member(txn, command.founder()));
     if (refusal) return *refusal;
     proto::Node founder = command.founder();
     founder.clear_token_id();
@@ -113,7 +113,7 @@ Answered apply_found_trust(Txn& txn, const proto::FoundTrust& command) {
     return Answer{};
 }
 
-Answered apply_put_token(Txn& txn, const proto::PutToken& command) {
+CommandResult apply_put_token(Txn& txn, const proto::PutToken& command) {
     const proto::JoinToken& token = command.token();
     const auto id = TokenId::from_bytes(token.token_id());
     if (!id || token.secret_hash().size() != kSecretHashBytes || !token.used_by().empty()) {
@@ -138,7 +138,7 @@ Answered apply_put_token(Txn& txn, const proto::PutToken& command) {
 
 // The secret is checked first, so a caller without it does not even learn whether the token exists.
 // The hash is of 256 random bits, so a comparison that is not constant-time reveals nothing.
-Answered apply_admit_node(Txn& txn, const proto::AdmitNode& command) {
+CommandResult apply_admit_node(Txn& txn, const proto::AdmitNode& command) {
     constexpr const char* kNoSuchToken = "the cluster does not know this token: mint a new one";
     const auto token_id = TokenId::from_bytes(command.token_id());
     if (!token_id) return refuse(Answer::NO_SUCH_TOKEN, kNoSuchToken);

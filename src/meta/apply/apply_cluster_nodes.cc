@@ -2,8 +2,8 @@
 // used again.
 #include <algorithm>
 
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/disk_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -80,7 +80,7 @@ Result<Refusal> judge_removal(const Txn& txn, const NodeId& id, const proto::Nod
 }
 
 // Why there is no member of this id.
-Answered refuse_stranger(const Txn& txn, const NodeId& id) {
+CommandResult refuse_non_member(const Txn& txn, const NodeId& id) {
     TRY_ASSIGN(const bool removed, txn.exists(removed_node_row(id)));
     if (removed) return refuse(Answer::NODE_REMOVED, "the node was removed: its id is spent");
     return refuse(Answer::NO_SUCH_NODE);
@@ -96,7 +96,7 @@ Result<std::optional<Answer>> judge_release(const Txn& txn, const proto::Node& n
                                                " or later: start the new node with that");
 }
 
-Result<std::optional<Answer>> judge_newcomer(const Txn& txn, const proto::Node& node) {
+Result<std::optional<Answer>> check_new_member(const Txn& txn, const proto::Node& node) {
     const auto id = NodeId::from_bytes(node.node_id());
     if (!id || id->is_zero() || node.public_key().size() != kPublicKeyBytes) {
         return refuse(Answer::INVALID_REQUEST, "malformed node id or public key");
@@ -133,7 +133,7 @@ Result<std::optional<proto::Node>> load_member(const Txn& txn, const NodeId& id)
     return member;
 }
 
-Answered update_member(Txn& txn, proto::Node member, const proto::Node& said) {
+CommandResult update_member(Txn& txn, proto::Node member, const proto::Node& said) {
     if (auto flaw = flaw_of(said)) return refuse(Answer::INVALID_REQUEST, *std::move(flaw));
     TRY_ASSIGN(const auto taken, judge_name(txn, said.name(), member.node_id()));
     if (taken) return *taken;
@@ -160,19 +160,19 @@ Result<bool> are_all_members(const Txn& txn,
     });
 }
 
-Answered apply_update_node(Txn& txn, const proto::UpdateNode& command) {
+CommandResult apply_update_node(Txn& txn, const proto::UpdateNode& command) {
     const auto id = NodeId::from_bytes(command.node().node_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed node id");
     TRY_ASSIGN(auto member, load_member(txn, *id));
-    if (!member) return refuse_stranger(txn, *id);
+    if (!member) return refuse_non_member(txn, *id);
     return update_member(txn, std::move(*member), command.node());
 }
 
-Answered apply_set_leaving(Txn& txn, const proto::SetLeaving& command) {
+CommandResult apply_set_leaving(Txn& txn, const proto::SetLeaving& command) {
     const auto id = NodeId::from_bytes(command.node_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed node id");
     TRY_ASSIGN(auto member, load_member(txn, *id));
-    if (!member) return refuse_stranger(txn, *id);
+    if (!member) return refuse_non_member(txn, *id);
     if (command.leaving()) {
         TRY_ASSIGN(const auto refusal, judge_going(txn, *member));
         if (refusal) return *refusal;
@@ -185,7 +185,7 @@ Answered apply_set_leaving(Txn& txn, const proto::SetLeaving& command) {
     return Answer{};
 }
 
-Answered apply_remove_node(Txn& txn, const proto::RemoveNode& command) {
+CommandResult apply_remove_node(Txn& txn, const proto::RemoveNode& command) {
     const auto id = NodeId::from_bytes(command.node_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed node id");
     TRY_ASSIGN(const bool removed, txn.exists(removed_node_row(*id)));

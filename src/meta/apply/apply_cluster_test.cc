@@ -447,7 +447,7 @@ std::vector<Command> history() {
 TEST(ClusterReplicas, TheSameCommandsGiveTheSameBytes) {
     BareReplica one;
     BareReplica two;
-    Staging staging(two.store());  // as a group applies them: in one batch
+    WriteBuffer staging(two.store());  // as a group applies them: in one batch
     std::uint64_t index = 0;
     for (const Command& command : history()) {
         const Answer answer = one.apply(command);

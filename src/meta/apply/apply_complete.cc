@@ -6,7 +6,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/planted.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/key_versions.h"
 #include "meta/apply/references.h"
 #include "meta/apply/upload_watch.h"
@@ -33,7 +33,8 @@ std::uint64_t hash_of_list(const proto::CompleteUpload& command) {
 }
 
 // The upload does not exist. This may be a retry of the CompleteUpload that ended it.
-Answered answer_again(const Txn& txn, const UploadId& id, const proto::CompleteUpload& command) {
+CommandResult answer_again(const Txn& txn, const UploadId& id,
+                           const proto::CompleteUpload& command) {
     TRY_ASSIGN(const auto ended, txn.load<proto::FinishedUpload>(finished_upload_row(id)));
     if (ended && !ended->aborted() && ended->bucket_id() == command.bucket_id() &&
         ended->key() == command.key() && ended->parts_hash() == hash_of_list(command)) {
@@ -142,7 +143,7 @@ Refusal plan(const proto::CompleteUpload& command, const proto::Upload& upload,
 
 }  // namespace
 
-Answered apply_complete_upload(Txn& txn, const proto::CompleteUpload& command) {
+CommandResult apply_complete_upload(Txn& txn, const proto::CompleteUpload& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     const auto id = UploadId::from_bytes(command.upload_id());
     if (!bucket || !id) return refuse(Answer::INVALID_REQUEST, "malformed bucket or upload id");

@@ -18,7 +18,7 @@ std::uint64_t reads_of(BareReplica* replica, Command command) {
     command.set_request_id(std::string(mint_request_id(replica->now, salt).view()));
     std::uint64_t reads = 0;
     CountingStore store(&replica->store(), &reads);
-    Staging dropped(store);
+    WriteBuffer dropped(store);
     EXPECT_TRUE(apply(dropped, base::LogIndex{replica->index() + 1}, command));
     EXPECT_EQ(replica->status(command), Answer::OK) << command.ShortDebugString();
     EXPECT_GT(reads, 0U);
@@ -68,7 +68,7 @@ TEST(ApplyCost, ABatchReadsEachRowOnceAndSeesItsOwnChanges) {
     BareReplica replica;
     std::uint64_t reads = 0;
     CountingStore store(&replica.store(), &reads);
-    Staging staging(store);
+    WriteBuffer staging(store);
     const auto value_of = [&staging] { return *staging.find("row").value(); };
     EXPECT_EQ(value_of(), std::nullopt);
     EXPECT_EQ(value_of(), std::nullopt);

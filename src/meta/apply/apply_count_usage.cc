@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/level.h"
 
@@ -136,7 +136,7 @@ class UsageCount {
 
 }  // namespace
 
-Answered apply_count_usage(Txn& txn, const proto::CountUsage& command) {
+CommandResult apply_count_usage(Txn& txn, const proto::CountUsage& command) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level < kCountsUsageFrom) {
         return refuse(proto::Answer::INVALID_REQUEST, "usage is counted from level 8 on");

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "base/encoding.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/usage_counts.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
@@ -50,7 +50,7 @@ Result<void> count_locked_bytes_anew(Txn& txn) {
 
 }  // namespace
 
-Answered apply_reset_dates(Txn& txn, const proto::ResetDates& command) {
+CommandResult apply_reset_dates(Txn& txn, const proto::ResetDates& command) {
     std::uint64_t date_ms = txn.clocks_ms();
     if (earlier_by(txn.date_ms(), date_ms) < kDateToleranceMs) return proto::Answer{};
     if (earlier_by(date_ms, command.confirmed_ms()) > kConfirmedWithinMs ||

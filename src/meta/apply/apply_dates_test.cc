@@ -6,7 +6,7 @@
 #include "meta/testing/transfer_commands.h"
 #include "meta/view/feed.h"
 #include "meta/view/links.h"
-#include "meta/view/past_walk.h"
+#include "meta/view/point_in_time_walk.h"
 
 namespace hamster::meta {
 namespace {
@@ -64,7 +64,7 @@ class WrongClock : public ::testing::Test {
     }
     std::string version_at(std::uint64_t date_ms) {
         const View view = replica_.view();
-        PastWalk walk(&view, as_id<BucketId>(kBucket), "");
+        PointInTimeWalk walk(&view, as_id<BucketId>(kBucket), "");
         return walk.take("k", date_ms, false)->data.value_or(proto::Version()).version_id();
     }
 

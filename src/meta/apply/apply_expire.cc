@@ -1,7 +1,7 @@
-// Applies Expire: checks the keys that are due (due.h), and removes what the lifecycle rules end.
-// Each check uses the rules and versions as they are now, so it does not matter how often a key is
-// checked. A locked version stays, and so does one that replication has not copied yet.
-// A site that has stepped down ends no version, and a second site fewer (site_expiry.h).
+// Applies Expire: checks the keys that are due (expiry_schedule.h), and removes what the lifecycle
+// rules end. Each check uses the rules and versions as they are now, so it does not matter how
+// often a key is checked. A locked version stays, and so does one that replication has not copied
+// yet. A site that has stepped down ends no version, and a second site fewer (site_expiry.h).
 //
 // A check ("look") reads the rows as they were before the command, so each key is checked at most
 // once in a command. A check that does not finish leaves a row that says where to go on.
@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/planted.h"
-#include "meta/apply/apply_parts.h"
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/key_versions.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/level.h"
@@ -24,10 +24,10 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/following.h"
-#include "meta/transfer/owed.h"
+#include "meta/transfer/replication_queue.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/site_expiry.h"
+#include "meta/transfer/site_settings.h"
 #include "meta/transfer/withheld.h"
 #include "meta/view/version_walk.h"
 
@@ -108,7 +108,7 @@ class Expirer {
         // The key is checked again when the version has arrived at the remote.
         [[nodiscard]] Result<bool> is_owed(const proto::Version& version) const {
             if (!counters.has_replication()) return false;
-            return is_still_owed(txn, due.bucket, due.key, version);
+            return is_still_pending(txn, due.bucket, due.key, version);
         }
         // The first site may have taken away the tag by which the rule selects it.
         [[nodiscard]] Result<bool> awaits_tags(const proto::Version& version,
@@ -144,7 +144,7 @@ class Expirer {
             return waits ? Result<bool>(true) : awaits_first_site(version, expiry);
         }
         void note(std::uint64_t at_ms) const {
-            note_due(txn, {at_ms, due.bucket, due.what, due.key});
+            schedule_expiry_check(txn, {at_ms, due.bucket, due.what, due.key});
         }
         void put_off() const { note(next_midnight(rules, now_ms() + 1)); }
     };
@@ -243,7 +243,7 @@ void Expirer::end_test(Txn& txn, const BucketId& bucket) {
     rules = std::move(rules_.extract(bucket).mapped());
     rules.clear_day_ms();
     txn.put(bucket_setting_row(bucket, proto::BucketSetting::kLifecycle), setting);
-    note_bucket(txn, bucket);
+    schedule_bucket_check(txn, bucket);
 }
 
 Result<Versions> Expirer::read_top(const DueRow& due, std::size_t count) {
@@ -477,10 +477,11 @@ Result<bool> Expirer::note_versions(const Scene& scene, const std::string& prefi
         if (entry->key == at.key() && place_of(version) == at.id()) continue;  // the null version
         --left;
         if (entry->is_latest) {
-            TRY(note_newest(scene.txn, bucket, entry->key, version, false));
+            TRY(schedule_for_newest(scene.txn, bucket, entry->key, version, false));
         } else {
-            for (const auto at_ms : noncurrent_looks(scene.rules, entry->key, at.since_ms())) {
-                note_due(scene.txn, {at_ms, bucket, Due::kVersions, entry->key});
+            for (const auto at_ms :
+                 noncurrent_check_times(scene.rules, entry->key, at.since_ms())) {
+                schedule_expiry_check(scene.txn, {at_ms, bucket, Due::kVersions, entry->key});
             }
         }
         at.set_key(entry->key);
@@ -508,7 +509,7 @@ Result<bool> Expirer::note_uploads(const Scene& scene, const std::string& prefix
             scene.txn.note(Txn::contradiction(row.key).error());
             continue;
         }
-        TRY(note_upload(scene.txn, scene.due.bucket, upload));
+        TRY(schedule_for_upload(scene.txn, scene.due.bucket, upload));
         at.set_key(keyed->key);
         at.set_id(std::string(keyed->id));
     }
@@ -517,7 +518,7 @@ Result<bool> Expirer::note_uploads(const Scene& scene, const std::string& prefix
 
 }  // namespace
 
-Answered apply_expire(Txn& txn, const proto::Expire& command) {
+CommandResult apply_expire(Txn& txn, const proto::Expire& command) {
     TRY_ASSIGN(auto before, txn.rows_before());
     Expirer expirer(&txn, std::move(before), command);
     TRY(expirer.run());

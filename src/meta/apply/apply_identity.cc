@@ -1,6 +1,6 @@
 // Applies the commands that put and delete users and their access keys, and the one that founds the
 // cluster.
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/session_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -14,7 +14,7 @@ using Answer = proto::Answer;
 
 // A user who owns buckets cannot be deleted, or they would have no owner. Temporary keys are
 // useless without their user, and are removed when they expire.
-Answered erase_user_rows(Txn& txn, const std::string& user_id) {
+CommandResult erase_user_rows(Txn& txn, const std::string& user_id) {
     const auto id = UserId::from_bytes(user_id);
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed user id");
     TRY_ASSIGN(const auto user, txn.load<proto::User>(user_row(*id)));
@@ -52,8 +52,8 @@ Result<void> remember_deleted(Txn& txn, const proto::Credential& key) {
 
 // The time comes with the command, because cluster time may be far ahead of the clocks by which
 // presigned links are signed. Without a new time the value still changes, so that sessions end.
-Result<std::uint64_t> next_stop(const Txn& txn, std::uint64_t old, std::uint64_t given,
-                                bool switches) {
+Result<std::uint64_t> next_stopped_ms(const Txn& txn, std::uint64_t old, std::uint64_t given,
+                                      bool switches) {
     if (given != 0 && given != old) return given;
     if (!switches) return old;
     // Replicas of older releases do not look at the level here.
@@ -63,7 +63,7 @@ Result<std::uint64_t> next_stop(const Txn& txn, std::uint64_t old, std::uint64_t
 }
 
 // Creates a user or changes one: its name, whether it is disabled.
-Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
+CommandResult apply_put_user(Txn& txn, const proto::PutUser& command) {
     proto::User user = command.user();
     const auto id = UserId::from_bytes(user.user_id());
     if (!id || id->is_zero() || user.name().empty()) {
@@ -76,8 +76,8 @@ Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
     user.set_created_ms(old ? old->created_ms() : txn.date_ms());
     if (old) {
         TRY_ASSIGN(const std::uint64_t stopped_ms,
-                   next_stop(txn, old->stopped_ms(), user.stopped_ms(),
-                             old->disabled() != user.disabled()));
+                   next_stopped_ms(txn, old->stopped_ms(), user.stopped_ms(),
+                                   old->disabled() != user.disabled()));
         user.set_stopped_ms(stopped_ms);
     }
     // Policies have a command of their own, so this one cannot bring back a policy that was just
@@ -90,7 +90,7 @@ Answered apply_put_user(Txn& txn, const proto::PutUser& command) {
 }
 
 // As it is done below level 7: it looks through all lasting keys for those of the user.
-Answered apply_delete_user(Txn& txn, const proto::DeleteUser& command) {
+CommandResult apply_delete_user(Txn& txn, const proto::DeleteUser& command) {
     TRY_ASSIGN(Answer answer, erase_user_rows(txn, command.user_id()));
     if (answer.status() != Answer::OK) return answer;
     const std::string all = table_prefix(Table::kCredential);
@@ -109,7 +109,7 @@ Answered apply_delete_user(Txn& txn, const proto::DeleteUser& command) {
 }
 
 // The revision in its ChangeAccess guarantees that the user has no other keys.
-Answered apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& command) {
+CommandResult apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& command) {
     for (const std::string& id : command.keys()) {
         TRY_ASSIGN(const auto key, txn.load<proto::Credential>(credential_row(id)));
         if (!key || key->user_id() != command.user_id() || key->has_session()) {
@@ -129,7 +129,7 @@ Result<void> erase_credential(Txn& txn, const std::string& row, const std::strin
     return uncount_session(txn, key);
 }
 
-Answered apply_put_credential(Txn& txn, const proto::PutCredential& command) {
+CommandResult apply_put_credential(Txn& txn, const proto::PutCredential& command) {
     proto::Credential credential = command.credential();
     const auto user = UserId::from_bytes(credential.user_id());
     if (!user || credential.access_key_id().empty() || credential.sealed_secret().empty()) {
@@ -148,8 +148,8 @@ Answered apply_put_credential(Txn& txn, const proto::PutCredential& command) {
     credential.set_created_ms(old ? old->created_ms() : txn.stamp_ms());
     if (old) {
         TRY_ASSIGN(const std::uint64_t stopped_ms,
-                   next_stop(txn, old->stopped_ms(), credential.stopped_ms(),
-                             old->is_inactive() != credential.is_inactive()));
+                   next_stopped_ms(txn, old->stopped_ms(), credential.stopped_ms(),
+                                   old->is_inactive() != credential.is_inactive()));
         credential.set_stopped_ms(stopped_ms);
         if (old->has_use()) *credential.mutable_use() = old->use();
         // It gets another secret. The keys that the old one has made still lead back to its maker.
@@ -161,7 +161,7 @@ Answered apply_put_credential(Txn& txn, const proto::PutCredential& command) {
     return next_access_revision(txn);
 }
 
-Answered apply_delete_credential(Txn& txn, const proto::DeleteCredential& command) {
+CommandResult apply_delete_credential(Txn& txn, const proto::DeleteCredential& command) {
     const std::string row = credential_row(command.access_key_id());
     TRY_ASSIGN(const auto value, txn.get(row));
     if (!value) return refuse(Answer::NO_SUCH_CREDENTIAL);
@@ -169,7 +169,7 @@ Answered apply_delete_credential(Txn& txn, const proto::DeleteCredential& comman
     return next_access_revision(txn);
 }
 
-Answered apply_found_cluster(Txn& txn, const proto::FoundCluster& command) {
+CommandResult apply_found_cluster(Txn& txn, const proto::FoundCluster& command) {
     if (command.info().cluster_id().size() != 16) {
         return refuse(Answer::INVALID_REQUEST, "malformed cluster id");
     }

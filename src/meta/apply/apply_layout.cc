@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/partitions.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/disk_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/counts/blob_counts.h"
 #include "meta/schema/keyspace.h"
@@ -24,15 +24,15 @@ namespace {
 using base::DiskId;
 using Answer = proto::Answer;
 using Refusal = std::optional<Answer>;
-using Source = PartitionPlaces::Source;
+using Source = PartitionDisks::Source;
 using Nodes = std::vector<DiskId>;
 
 // Returns the partition with new disks. The former disk of a slot becomes a source of it, and its
 // earlier sources stay, because shards may lie on any of them. The new disk is read first and so is
 // not a source. But the slot is not settled just because that disk had it before: what was written
 // since lies on the others. Slots that the partition no longer has are used by no blob.
-PartitionPlaces moved(const PartitionPlaces& before, Nodes nodes, std::uint64_t version) {
-    PartitionPlaces after{version, std::move(nodes), {}};
+PartitionDisks moved(const PartitionDisks& before, Nodes nodes, std::uint64_t version) {
+    PartitionDisks after{version, std::move(nodes), {}};
     const auto add = [&after](Source source) {
         const std::size_t slot = source.slot.value;
         if (slot >= after.nodes.size() || after.nodes[slot] == source.node) return;
@@ -57,8 +57,8 @@ std::uint64_t widest(const GeometryCounts& counts) {
     return width;
 }
 
-bool has_places(const std::vector<PartitionPlaces>& all, const DiskId& disk) {
-    return std::ranges::any_of(all, [&disk](const PartitionPlaces& places) {
+bool has_places(const std::vector<PartitionDisks>& all, const DiskId& disk) {
+    return std::ranges::any_of(all, [&disk](const PartitionDisks& places) {
         return std::ranges::find(places.nodes, disk) != places.nodes.end();
     });
 }
@@ -66,7 +66,7 @@ bool has_places(const std::vector<PartitionPlaces>& all, const DiskId& disk) {
 // For a layout that was computed just before the node was told to leave. The node may be removed as
 // soon as it is empty, and it is empty now.
 Result<Refusal> judge_leaving(const Txn& txn, const DiskId& node,
-                              const std::vector<PartitionPlaces>& before) {
+                              const std::vector<PartitionDisks>& before) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level < kSparesLeavingFrom) return std::nullopt;
     TRY_ASSIGN(const auto member, load_member(txn, base::node_of_first(node)));
@@ -76,7 +76,7 @@ Result<Refusal> judge_leaving(const Txn& txn, const DiskId& node,
 
 // As judge_nodes() and judge_leaving(), where nodes can have several disks.
 Result<Refusal> judge_takers(const Txn& txn, const std::set<DiskId>& takers,
-                             const std::vector<PartitionPlaces>& before) {
+                             const std::vector<PartitionDisks>& before) {
     TRY_ASSIGN(const auto all, load_members(txn));
     const DiskMap known(all);
     for (const DiskId& disk : takers) {
@@ -94,7 +94,7 @@ Result<Refusal> judge_takers(const Txn& txn, const std::set<DiskId>& takers,
 // A node that gets a slot must be a member. Nodes that are gone for good may keep theirs until
 // there are others to take them.
 Result<Refusal> judge_nodes(const Txn& txn, const placement::Table& table,
-                            const std::vector<PartitionPlaces>& before) {
+                            const std::vector<PartitionDisks>& before) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     std::set<DiskId> newcomers;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
@@ -133,18 +133,18 @@ Result<Refusal> judge_width(Txn& txn, const proto::SetLayout& command, std::uint
 
 // Writes the rows of the partitions that change; how many have sources then.
 Result<Refusal> move_partitions(Txn& txn, const placement::Table& table,
-                                const std::vector<PartitionPlaces>& all, proto::Layout& layout) {
+                                const std::vector<PartitionDisks>& all, proto::Layout& layout) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     const std::size_t most_sources = level >= kHasDisksFrom ? kMaxSources : kMaxSourcesOfNodes;
     std::uint32_t unsettled = 0;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        const PartitionPlaces& before = all[partition];
+        const PartitionDisks& before = all[partition];
         const auto nodes = table.of(partition);
         if (std::ranges::equal(before.nodes, nodes)) {
             unsettled += before.sources.empty() ? 0 : 1;
             continue;
         }
-        const PartitionPlaces after =
+        const PartitionDisks after =
             moved(before, Nodes(nodes.begin(), nodes.end()), layout.version());
         if (after.sources.size() > most_sources) {
             return refuse(Answer::INVALID_REQUEST, "partition " + std::to_string(partition) +
@@ -186,7 +186,7 @@ Result<bool> settle(Txn& txn, const Settled& settled) {
 
 }  // namespace
 
-Answered apply_set_layout(Txn& txn, const proto::SetLayout& command) {
+CommandResult apply_set_layout(Txn& txn, const proto::SetLayout& command) {
     TRY_ASSIGN(auto layout, load_layout(txn));
     if (command.expected_version() != layout.version()) {
         return refuse(Answer::LAYOUT_CHANGED, "the layout is " + std::to_string(layout.version()));
@@ -209,7 +209,7 @@ Answered apply_set_layout(Txn& txn, const proto::SetLayout& command) {
 }
 
 // From the last step on, all blobs are counted.
-Answered apply_count_blobs(Txn& txn, const proto::CountBlobs& command) {
+CommandResult apply_count_blobs(Txn& txn, const proto::CountBlobs& command) {
     TRY_ASSIGN(const bool has_layout, txn.exists(system_row("layout")));
     if (has_layout) return Answer{};
     const std::size_t limit = std::clamp<std::size_t>(command.limit(), 1, kBlobScanRows);
@@ -220,7 +220,7 @@ Answered apply_count_blobs(Txn& txn, const proto::CountBlobs& command) {
     return Answer{};
 }
 
-Answered apply_settle_slots(Txn& txn, const proto::SettleSlots& command) {
+CommandResult apply_settle_slots(Txn& txn, const proto::SettleSlots& command) {
     std::uint32_t done = 0;
     for (const auto& entry : command.settled()) {
         const auto settled = parse(entry);
@@ -239,13 +239,13 @@ Answered apply_settle_slots(Txn& txn, const proto::SettleSlots& command) {
     return Answer{};
 }
 
-Answered apply_set_profile(Txn& txn, const proto::SetProfile& command) {
+CommandResult apply_set_profile(Txn& txn, const proto::SetProfile& command) {
     TRY_ASSIGN(auto layout, load_layout(txn));
     if (!command.pinned().empty()) {
         const auto profile = placement::parse_profile(command.pinned());
         if (!profile) return refuse(Answer::INVALID_REQUEST, profile.error().context);
         TRY_ASSIGN(const std::uint32_t level, load_level(txn));
-        if (level < kHasDisksFrom && !placement::is_on_node_ladder(*profile)) {
+        if (level < kHasDisksFrom && !placement::is_single_disk_default(*profile)) {
             return refuse(Answer::INVALID_REQUEST, "the cluster does not know this profile yet");
         }
         TRY_ASSIGN(const auto all, load_members(txn));
@@ -261,7 +261,7 @@ Answered apply_set_profile(Txn& txn, const proto::SetProfile& command) {
     return Answer{};
 }
 
-Answered apply_set_reencode(Txn& txn, const proto::SetReencode& command) {
+CommandResult apply_set_reencode(Txn& txn, const proto::SetReencode& command) {
     TRY_ASSIGN(auto layout, load_layout(txn));
     if (command.has_instead_of() &&
         command.instead_of().SerializeAsString() != layout.reencode().SerializeAsString()) {

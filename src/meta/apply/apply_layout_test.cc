@@ -7,7 +7,7 @@ namespace hamster::meta {
 namespace {
 
 using namespace testing;
-using Source = PartitionPlaces::Source;
+using Source = PartitionDisks::Source;
 
 const std::uint16_t kPartition1 = base::partition_of(as_id<BlobId>(kBlob1));
 
@@ -16,7 +16,7 @@ TEST_F(LayoutTest, ATableGivesEveryPartitionItsNodes) {
     EXPECT_EQ(lay(2, 1, {1, 2, 3}), Answer::OK);
     EXPECT_EQ(layout().ShortDebugString(), "version: 1 k: 2 m: 1 width: 3");
     // The founder keeps slot 0; the others are new and nothing was written to them: no sources.
-    EXPECT_EQ(places(0), (PartitionPlaces{1, {disk_of(1), disk_of(2), disk_of(3)}, {}}));
+    EXPECT_EQ(places(0), (PartitionDisks{1, {disk_of(1), disk_of(2), disk_of(3)}, {}}));
     EXPECT_EQ(places(4095), places(0));
 }
 
@@ -27,7 +27,7 @@ TEST_F(LayoutTest, OnlyPartitionsThatChangeGetTheVersion) {
     testing::lay(table, 5, {1, 3});
     EXPECT_EQ(replica_.status(set_layout(1, 1, 1, table)), Answer::OK);
     EXPECT_EQ(places(4).version, 1U);
-    EXPECT_EQ(places(5), (PartitionPlaces{2, {disk_of(1), disk_of(3)}, {{slot(1), disk_of(2)}}}));
+    EXPECT_EQ(places(5), (PartitionDisks{2, {disk_of(1), disk_of(3)}, {{slot(1), disk_of(2)}}}));
     EXPECT_EQ(layout().unsettled(), 1U);
     EXPECT_EQ(replica_.status(set_layout(2, 1, 0, table)), Answer::OK);  // only the profile
     EXPECT_EQ(layout().version(), 3U);
@@ -62,7 +62,7 @@ TEST_F(LayoutTest, AScanDoesNotChangeTheSum) {
     }
     EXPECT_EQ(replica_.status(set_layout(0, 1, 0, table)), Answer::OK);
     const auto change_after = [this](std::uint16_t from, std::uint16_t to, std::size_t limit) {
-        Staging staging(replica_.store());
+        WriteBuffer staging(replica_.store());
         Txn txn(staging, base::LogIndex{1}, {.stamp_ms = 1});
         EXPECT_TRUE(txn.scan(layout_row(from), layout_row(to), limit).has_value());
         EXPECT_TRUE(txn.scan(layout_row(10), layout_row(11), limit).has_value());
@@ -490,7 +490,7 @@ std::vector<Command> layout_history() {
 TEST(LayoutReplicas, TheSameCommandsGiveTheSameBytes) {
     BareReplica one;
     BareReplica two;
-    Staging staging(two.store());  // as a group applies them: in one batch
+    WriteBuffer staging(two.store());  // as a group applies them: in one batch
     std::uint64_t index = 0;
     for (const Command& command : layout_history()) {
         const Answer answer = one.apply(command);

@@ -1,11 +1,11 @@
 // Reads and raises the level of the cluster. It never goes down, and rises only when every member
 // has promised to stay at the new level.
 #include "base/encoding.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
-#include "meta/transfer/following.h"
+#include "meta/transfer/site_settings.h"
 
 namespace hamster::meta {
 
@@ -23,7 +23,7 @@ Result<std::uint32_t> load_level(const Txn& txn) {
 
 // A member that has promised the level has made its directory unusable for older releases. A member
 // that joined since has not, and is asked before the next attempt.
-Answered apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
+CommandResult apply_raise_level(Txn& txn, const proto::RaiseLevel& command) {
     TRY_ASSIGN(const std::uint32_t now, load_level(txn));
     if (command.level() <= now) return proto::Answer{};
     TRY_ASSIGN(const bool have_all, are_all_members(txn, command.members()));

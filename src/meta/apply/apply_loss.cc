@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/blob_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
@@ -63,7 +63,7 @@ void add_to_event(proto::Loss::Event* event, const proto::Blob& blob) {
 
 }  // namespace
 
-Answered apply_accept_loss(Txn& txn, const proto::AcceptLoss& command) {
+CommandResult apply_accept_loss(Txn& txn, const proto::AcceptLoss& command) {
     if (command.blob_ids().empty()) return refuse(Answer::INVALID_REQUEST, "no blob is named");
     TRY_ASSIGN(auto record, load_loss(txn, command));
     if (!record) return refuse(Answer::NO_SUCH_VERSION);
@@ -82,7 +82,7 @@ Answered apply_accept_loss(Txn& txn, const proto::AcceptLoss& command) {
     return answer;
 }
 
-Answered apply_put_back(Txn& txn, const proto::PutBack& command) {
+CommandResult apply_put_back(Txn& txn, const proto::PutBack& command) {
     TRY_ASSIGN(auto record, load_loss(txn, command));
     if (!record) return refuse(Answer::NO_SUCH_VERSION);
     TRY_ASSIGN(const auto old, load_blob_of(txn, *record, command.replace().blob_id()));
@@ -100,7 +100,7 @@ Answered apply_put_back(Txn& txn, const proto::PutBack& command) {
     return answer;
 }
 
-Answered apply_found_blob(Txn& txn, const proto::FoundBlob& command) {
+CommandResult apply_found_blob(Txn& txn, const proto::FoundBlob& command) {
     const auto id = BlobId::from_bytes(command.blob_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed blob id");
     TRY_ASSIGN(auto blob, txn.load<proto::Blob>(blob_row(*id)));

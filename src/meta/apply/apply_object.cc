@@ -1,8 +1,8 @@
 // Applies the commands that put, delete and tag objects. Conditions such as If-Match are decided
 // here, in the order of the log, so of two racing requests only one wins.
 #include "base/assert.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/bypasses.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/key_versions.h"
 #include "meta/apply/references.h"
 #include "meta/feed/values.h"
@@ -81,7 +81,7 @@ std::optional<Answer> judge(const proto::Precondition& condition, const proto::V
     return std::nullopt;
 }
 
-Answered apply_put_object(Txn& txn, const proto::PutObject& command) {
+CommandResult apply_put_object(Txn& txn, const proto::PutObject& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket || !is_valid_key(command.key()) || !command.has_version()) {
         return refuse(Answer::INVALID_REQUEST, "malformed bucket id, key or version");
@@ -115,7 +115,7 @@ Answered apply_put_object(Txn& txn, const proto::PutObject& command) {
     return answer;
 }
 
-Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
+CommandResult apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket || !is_valid_key(command.key())) {
         return refuse(Answer::INVALID_REQUEST, "malformed bucket id or key");
@@ -171,7 +171,7 @@ Answered apply_delete_object(Txn& txn, const proto::DeleteObject& command) {
     return answer;
 }
 
-Answered apply_put_tags(Txn& txn, const proto::PutTags& command) {
+CommandResult apply_put_tags(Txn& txn, const proto::PutTags& command) {
     if (static_cast<std::size_t>(command.tags_size()) > kMaxTags) {
         return refuse(Answer::INVALID_REQUEST, "too many tags");
     }
@@ -187,7 +187,7 @@ Answered apply_put_tags(Txn& txn, const proto::PutTags& command) {
     return answer;
 }
 
-Answered apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command) {
+CommandResult apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command) {
     if (static_cast<std::size_t>(command.acl().grants_size()) > kMaxGrants) {
         return refuse(Answer::INVALID_REQUEST, "too many grants");
     }

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "base/planted.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/usage_counts.h"
 #include "meta/schema/level.h"
-#include "meta/transfer/following.h"
+#include "meta/transfer/site_settings.h"
 
 namespace hamster::meta {
 
@@ -54,7 +54,7 @@ bool sets_rate(const proto::Quota& limits) {
            (limits.has_bytes_per_s() && limits.bytes_per_s() != kNoLimit);
 }
 
-Answered set_bucket_quota(Txn& txn, const BucketId& bucket, const proto::Quota& limits) {
+CommandResult set_bucket_quota(Txn& txn, const BucketId& bucket, const proto::Quota& limits) {
     if (sets_rate(limits)) return refuse(Answer::INVALID_REQUEST, "only users have rates");
     TRY_ASSIGN(auto counters, load_counters(txn, bucket));
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET, "the bucket is gone");
@@ -66,7 +66,7 @@ Answered set_bucket_quota(Txn& txn, const BucketId& bucket, const proto::Quota& 
     return Answer{};
 }
 
-Answered set_user_quota(Txn& txn, const UserId& user, const proto::Quota& limits) {
+CommandResult set_user_quota(Txn& txn, const UserId& user, const proto::Quota& limits) {
     if (user.is_zero() && sets_rate(limits)) {
         return refuse(Answer::INVALID_REQUEST,
                       "root has no rates: give the application a user of its own");
@@ -90,7 +90,7 @@ Answered set_user_quota(Txn& txn, const UserId& user, const proto::Quota& limits
 }
 
 Result<std::optional<Answer>> judge_quota(const Txn& txn, QuotaOf of, const std::string& row,
-                                          const Stock& used, const Stock& growth) {
+                                          const UsageAmount& used, const UsageAmount& growth) {
     TRY_ASSIGN(const auto quota, txn.load<proto::Quota>(row));
     if (!quota) return Txn::contradiction(row);
     auto refusal = quota_refusal(of, *quota, used, growth);
@@ -100,7 +100,7 @@ Result<std::optional<Answer>> judge_quota(const Txn& txn, QuotaOf of, const std:
 
 }  // namespace
 
-Answered apply_set_quota(Txn& txn, const proto::SetQuota& command) {
+CommandResult apply_set_quota(Txn& txn, const proto::SetQuota& command) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level < kCountsUsageFrom) return refuse(Answer::INVALID_REQUEST, "quotas need level 8");
     const auto bucket = BucketId::from_bytes(command.bucket_id());
@@ -114,21 +114,22 @@ Answered apply_set_quota(Txn& txn, const proto::SetQuota& command) {
 Result<std::optional<Answer>> put_counters_within_quotas(Txn& txn, const BucketId& bucket,
                                                          const proto::BucketCounters& counters) {
     TRY_ASSIGN(const Recounted recounted, replace_counters(txn, bucket, &counters));
-    const Stock& growth = recounted.growth;
-    if (growth == Stock{} || base::planted(base::Bug::kQuotaTooEarly)) return std::nullopt;
+    const UsageAmount& growth = recounted.growth;
+    if (growth == UsageAmount{} || base::planted(base::Bug::kQuotaTooEarly)) return std::nullopt;
     if (!counters.has_quota() && !recounted.owner.has_quota()) return std::nullopt;
     // The first site has checked the quota, and its deletions free no space here.
     TRY_ASSIGN(const bool follows, is_followed(txn, bucket.view()));
     if (follows) return std::nullopt;
     if (counters.has_quota()) {
-        const Stock used = growth_of(growth, stock_of(usage_of(counters)));  // before this command
+        const UsageAmount used =
+            growth_of(growth, amount_of(usage_of(counters)));  // before this command
         TRY_ASSIGN(auto refusal,
                    judge_quota(txn, QuotaOf::kBucket, quota_row(bucket), used, growth));
         if (refusal) return refusal;
     }
     const auto owner = UserId::from_bytes(counters.usage().owner());
     if (!owner || !recounted.owner.has_quota()) return std::nullopt;
-    return judge_quota(txn, QuotaOf::kUser, quota_row(*owner), stock_of(recounted.owner), growth);
+    return judge_quota(txn, QuotaOf::kUser, quota_row(*owner), amount_of(recounted.owner), growth);
 }
 
 }  // namespace hamster::meta

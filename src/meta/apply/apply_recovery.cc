@@ -1,6 +1,6 @@
 // Records a recovery in the rows, and admits again a node that the recovered rows do not know
 // (docs/adr/0029).
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
@@ -45,7 +45,7 @@ Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::stri
 }
 
 // The node's certificate proves that it was admitted once. Only a recovery can lose that record.
-Answered apply_readmit_node(Txn& txn, const proto::ReadmitNode& command) {
+CommandResult apply_readmit_node(Txn& txn, const proto::ReadmitNode& command) {
     proto::Node node = command.node();
     node.clear_replaces();
     node.clear_is_awaited();
@@ -62,7 +62,7 @@ Answered apply_readmit_node(Txn& txn, const proto::ReadmitNode& command) {
     // The node that it replaced is a member again, and may have the same name.
     TRY_ASSIGN(const bool is_taken, txn.exists(node_name_row(node.name())));
     if (is_taken) node.set_name(id->hex().substr(0, 8));
-    TRY_ASSIGN(const auto refusal, judge_newcomer(txn, node));
+    TRY_ASSIGN(const auto refusal, check_new_member(txn, node));
     if (refusal) return *refusal;
     put_new_node(txn, std::move(node));
     return proto::Answer{};

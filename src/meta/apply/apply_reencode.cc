@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "base/planted.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/blob_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/apply/new_blob.h"
 #include "meta/schema/keyspace.h"
@@ -52,7 +52,7 @@ Result<void> fill(Txn& txn, const Filled& filled) {
 
 }  // namespace
 
-Answered apply_fill_slots(Txn& txn, const proto::FillSlots& command) {
+CommandResult apply_fill_slots(Txn& txn, const proto::FillSlots& command) {
     for (const auto& entry : command.filled()) {
         const auto filled = parse(entry);
         if (!filled) return refuse(Answer::INVALID_REQUEST, "malformed slot");
@@ -95,7 +95,7 @@ bool is_repacking_of(const proto::Blob& old, const proto::Blob& by) {
 
 }  // namespace
 
-Answered apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command) {
+CommandResult apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command) {
     const auto id = BlobId::from_bytes(command.blob_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed blob id");
     TRY_ASSIGN(auto old, txn.load<proto::Blob>(blob_row(*id)));
@@ -121,9 +121,9 @@ Answered apply_replace_blob(Txn& txn, const proto::ReplaceBlob& command) {
     entry.blob.set_logical(std::string(named->view()));
     entry.blob.set_references(old->references());
     entry.blob.set_created_ms(old->created_ms());
-    TRY(outdate_backups(txn, Outdating::kRewritten, old->created_ms()));
+    TRY(invalidate_backups(txn, BackupInvalidation::kRewritten, old->created_ms()));
     TRY(retire_blob(txn, {*id, std::move(*old)}));
-    TRY(enter_blob(txn, entry));
+    TRY(add_live_blob(txn, entry));
     txn.put(alias_row(*named), std::string(entry.id.view()));
     return Answer{};
 }

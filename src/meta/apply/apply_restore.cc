@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/key_versions.h"
 #include "meta/apply/references.h"
 #include "meta/feed/append.h"
@@ -35,8 +35,8 @@ void record_restore(Txn& txn, const Restore& restore, std::string_view what) {
 Answer end_restore(Txn& txn, const BucketId& bucket, Restore restore, Restore::State state) {
     restore.set_state(state);
     restore.set_ended_ms(txn.date_ms());
-    txn.erase(restore_row(RestoreIs::kRunning, bucket));
-    txn.put(restore_row(RestoreIs::kEnded, bucket), restore);
+    txn.erase(restore_row(RestorePhase::kRunning, bucket));
+    txn.put(restore_row(RestorePhase::kEnded, bucket), restore);
     record_restore(txn, restore, word_for(state));
     return Answer{};
 }
@@ -44,7 +44,7 @@ Answer end_restore(Txn& txn, const BucketId& bucket, Restore restore, Restore::S
 // nullopt: this one is not running.
 Result<std::optional<Restore>> load_running(const Txn& txn, const BucketId& bucket,
                                             const std::string& id) {
-    TRY_ASSIGN(auto restore, txn.load<Restore>(restore_row(RestoreIs::kRunning, bucket)));
+    TRY_ASSIGN(auto restore, txn.load<Restore>(restore_row(RestorePhase::kRunning, bucket)));
     if (restore && restore->id() != id) return std::nullopt;
     return restore;
 }
@@ -163,8 +163,8 @@ Result<Restore::Outcome> RestoreStep::bring_back(Txn& txn, const proto::StepRest
 
 }  // namespace
 
-Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
-                             const proto::Caller& caller) {
+CommandResult apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
+                                  const proto::Caller& caller) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket || command.prefix().size() > kMaxKeyBytes ||
         command.asked().size() > kMaxRestoreAskedBytes) {
@@ -182,7 +182,7 @@ Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
     if (command.to_ms() < earliest_ms || command.to_ms() > txn.date_ms()) {
         return refuse(Answer::INVALID_REQUEST, "the bucket did not exist at that time");
     }
-    std::string row = restore_row(RestoreIs::kRunning, *bucket);
+    std::string row = restore_row(RestorePhase::kRunning, *bucket);
     TRY_ASSIGN(const auto running, load_or_note<Restore>(txn, row));
     if (running) return refuse(Answer::RESTORE_CHANGED, "another restore of the bucket is running");
     const std::string all = restores_that_run();
@@ -208,7 +208,7 @@ Answered apply_begin_restore(Txn& txn, const proto::BeginRestore& command,
     return Answer{};
 }
 
-Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
+CommandResult apply_step_restore(Txn& txn, const proto::StepRestore& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
     TRY_ASSIGN(auto restore, load_running(txn, *bucket, command.id()));
@@ -223,7 +223,7 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
         return refuse(Answer::INVALID_REQUEST, "malformed keys");
     }
     TRY_ASSIGN(auto rows, load_bucket(txn, *bucket));
-    if (!rows) return Txn::contradiction(restore_row(RestoreIs::kRunning, *bucket));
+    if (!rows) return Txn::contradiction(restore_row(RestorePhase::kRunning, *bucket));
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     if (is_read_only(site)) return end_restore(txn, *bucket, std::move(*restore), Restore::STOPPED);
     // A new version would replace the null version.
@@ -241,11 +241,11 @@ Answered apply_step_restore(Txn& txn, const proto::StepRestore& command) {
                                             std::min(command.unknown_before_ms(), txn.date_ms())));
     restore->set_done_to(command.done_to());
     if (command.is_last()) return end_restore(txn, *bucket, std::move(*restore), Restore::DONE);
-    txn.put(restore_row(RestoreIs::kRunning, *bucket), *restore);
+    txn.put(restore_row(RestorePhase::kRunning, *bucket), *restore);
     return Answer{};
 }
 
-Answered apply_stop_restore(Txn& txn, const proto::StopRestore& command) {
+CommandResult apply_stop_restore(Txn& txn, const proto::StopRestore& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
     TRY_ASSIGN(auto restore, load_running(txn, *bucket, command.id()));
@@ -254,7 +254,7 @@ Answered apply_stop_restore(Txn& txn, const proto::StopRestore& command) {
 }
 
 Result<void> forget_restore(Txn& txn, const BucketId& bucket) {
-    for (const RestoreIs state : {RestoreIs::kRunning, RestoreIs::kEnded}) {
+    for (const RestorePhase state : {RestorePhase::kRunning, RestorePhase::kEnded}) {
         std::string row = restore_row(state, bucket);
         TRY_ASSIGN(const bool is_there, txn.exists(row));
         if (is_there) txn.erase(std::move(row));

@@ -7,7 +7,7 @@
 #include "crypto/certificate.h"
 #include "crypto/digest.h"
 #include "crypto/secret_ring.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/secret_rows.h"
@@ -28,9 +28,10 @@ Result<proto::ClusterSecret> load_secret(const Txn& txn) {
     return secret ? *std::move(secret) : proto::ClusterSecret{};
 }
 
-Answered begin_secret(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
-    if (command.present().size() != crypto::kSecretMarkBytes ||
-        command.next().size() != crypto::kSecretMarkBytes || command.next() == command.present()) {
+CommandResult begin_secret(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
+    if (command.present().size() != crypto::kSecretFingerprintBytes ||
+        command.next().size() != crypto::kSecretFingerprintBytes ||
+        command.next() == command.present()) {
         return refuse(Answer::INVALID_REQUEST, "malformed marks");
     }
     TRY_ASSIGN(proto::ClusterSecret secret, load_secret(txn));
@@ -46,7 +47,7 @@ Answered begin_secret(Txn& txn, const proto::BeginRotation& command, Rotation ro
     return Answer{};
 }
 
-Answered begin_ca(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
+CommandResult begin_ca(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
     const std::string& next = command.ca_certificate();
     TRY_ASSIGN(const auto trust, txn.load<proto::Trust>(system_row("trust")));
     if (!trust || next.empty() || next.size() > crypto::kMaxCertificate ||
@@ -71,7 +72,7 @@ Result<void> use_next_secret(Txn& txn, Rotation& rotation) {
     secret.set_number(secret.number() + 1);
     rotation.set_other(old);
     txn.put(system_row("secret"), secret);
-    return outdate_backups(txn, Outdating::kSecret, 0);
+    return invalidate_backups(txn, BackupInvalidation::kSecret, 0);
 }
 
 // From here on, the next CA signs certificates, and the previous one does not.
@@ -196,7 +197,7 @@ Result<bool> reseal(Txn& txn, Resealing& resealing, Rotation& rotation) {
     return resealing.pass(txn, system_row("trust"));
 }
 
-Answered begin_rotation(Txn& txn, const proto::BeginRotation& command) {
+CommandResult begin_rotation(Txn& txn, const proto::BeginRotation& command) {
     TRY_ASSIGN(const auto under_way, load_rotation(txn));
     // Nothing is sealed under a next secret yet, or the rotation cannot end without the master key.
     const bool may_replace = under_way && under_way->what() == Rotation::SECRET &&
@@ -215,7 +216,7 @@ Answered begin_rotation(Txn& txn, const proto::BeginRotation& command) {
     return refuse(Answer::INVALID_REQUEST, "nobody knows what is to be replaced");
 }
 
-Answered advance_rotation(Txn& txn, const proto::AdvanceRotation& command) {
+CommandResult advance_rotation(Txn& txn, const proto::AdvanceRotation& command) {
     TRY_ASSIGN(auto rotation, load_rotation(txn));
     const bool may_go_on = rotation && rotation->other() == command.other() &&
                            (rotation->what() == Rotation::CA || !rotation->is_in_use());
@@ -235,7 +236,7 @@ Answered advance_rotation(Txn& txn, const proto::AdvanceRotation& command) {
 
 // New values are encrypted under the present secret (refuse_secret()). So once all rows are
 // processed, nothing needs the old one.
-Answered reseal_secrets(Txn& txn, const proto::ResealSecrets& command) {
+CommandResult reseal_secrets(Txn& txn, const proto::ResealSecrets& command) {
     TRY_ASSIGN(auto rotation, load_rotation(txn));
     if (!rotation || rotation->what() != Rotation::SECRET || !rotation->is_in_use()) {
         return refuse(Answer::ROTATION_CHANGED, "no other secret has come into use");
@@ -268,7 +269,7 @@ proto::Answer refuse_secret() {
     return refuse(Answer::SECRET_CHANGED, "it is sealed under another cluster secret");
 }
 
-Answered apply_rotation(Txn& txn, const proto::Command& command) {
+CommandResult apply_rotation(Txn& txn, const proto::Command& command) {
     if (command.has_begin_rotation()) return begin_rotation(txn, command.begin_rotation());
     if (command.has_advance_rotation()) return advance_rotation(txn, command.advance_rotation());
     return reseal_secrets(txn, command.reseal_secrets());

@@ -190,7 +190,7 @@ TEST_F(ApplyTest, UnknownAndMalformedCommandsOnlyAdvance) {
     Command stamp = delete_object(kBucket, "k");
     stamp.set_stamp_ms(UINT64_MAX);
     stamp.set_request_id(std::string(mint_request_id(kStart, base::RequestId{}).view()));
-    Staging staging(replica_.store());
+    WriteBuffer staging(replica_.store());
     const auto answer = meta::apply(staging, base::LogIndex{replica_.index() + 1}, stamp);
     ASSERT_TRUE(staging.write());
     EXPECT_EQ(answer->status(), Answer::INVALID_REQUEST);

@@ -4,8 +4,8 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/planted.h"
-#include "meta/apply/apply_parts.h"
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/references.h"
 #include "meta/apply/upload_watch.h"
 #include "meta/schema/keyspace.h"
@@ -127,7 +127,7 @@ Result<void> remember_aborted(Txn& txn, const proto::Upload& upload) {
     return remember_finished(txn, *id, std::move(finished));
 }
 
-Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
+CommandResult apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
     proto::Upload upload = command.upload();
     const auto bucket = BucketId::from_bytes(upload.bucket_id());
     const auto id = UploadId::from_bytes(upload.upload_id());
@@ -152,14 +152,14 @@ Answered apply_create_upload(Txn& txn, const proto::CreateUpload& command) {
     TRY(count_uploads(*bucket, *counters, 1, 0));
     TRY(put_counters(txn, *bucket, *counters));
     if (counters->has_lifecycle()) {
-        TRY(txn.attempt([&](Txn& part) { return note_upload(part, *bucket, upload); }));
+        TRY(txn.attempt([&](Txn& part) { return schedule_for_upload(part, *bucket, upload); }));
     }
     Answer answer;
     answer.set_modified_ms(txn.date_ms());
     return answer;
 }
 
-Answered apply_put_part(Txn& txn, const proto::PutPart& command) {
+CommandResult apply_put_part(Txn& txn, const proto::PutPart& command) {
     Found found;
     TRY_ASSIGN(auto missing, find_upload(txn, command, found));
     if (missing) return *missing;
@@ -196,7 +196,7 @@ Answered apply_put_part(Txn& txn, const proto::PutPart& command) {
     return answer;
 }
 
-Answered apply_abort_upload(Txn& txn, const proto::AbortUpload& command) {
+CommandResult apply_abort_upload(Txn& txn, const proto::AbortUpload& command) {
     Found found;
     TRY_ASSIGN(auto missing, find_upload(txn, command, found));
     if (missing && missing->status() == Answer::NO_SUCH_UPLOAD) {

@@ -2,8 +2,8 @@
 // hold on a version.
 #include <algorithm>
 
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/bypasses.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/key_versions.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
@@ -32,7 +32,7 @@ constexpr const char* kSiteKeepsVersioning =
 
 }  // namespace
 
-Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command) {
+CommandResult apply_set_versioning(Txn& txn, const proto::SetVersioning& command) {
     const auto id = BucketId::from_bytes(command.bucket_id());
     const bool is_valid = command.versioning() == proto::VERSIONING_ENABLED ||
                           command.versioning() == proto::VERSIONING_SUSPENDED;
@@ -54,7 +54,7 @@ Answered apply_set_versioning(Txn& txn, const proto::SetVersioning& command) {
     return Answer{};
 }
 
-Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
+CommandResult apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
     const auto id = BucketId::from_bytes(command.bucket_id());
     if (!id || !is_valid(command.lock())) {
         return refuse(Answer::INVALID_REQUEST, "malformed object lock");
@@ -72,7 +72,7 @@ Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
         return refuse(Answer::INVALID_REQUEST, *too_long);
     }
     if (!rows->counters.has_lock()) {
-        TRY(begin_unheld(txn, rows->counters));
+        TRY(exempt_from_past_recoveries(txn, rows->counters));
     }
     *rows->bucket.mutable_lock() = command.lock();
     *rows->counters.mutable_lock() = command.lock();
@@ -80,7 +80,7 @@ Answered apply_set_object_lock(Txn& txn, const proto::SetObjectLock& command) {
     return Answer{};
 }
 
-Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
+CommandResult apply_put_retention(Txn& txn, const proto::PutRetention& command) {
     const proto::Retention* const wanted = command.has_retention() ? &command.retention() : nullptr;
     if (wanted != nullptr && !is_valid(*wanted)) {
         return refuse(Answer::INVALID_REQUEST, "malformed retention");
@@ -115,7 +115,7 @@ Answered apply_put_retention(Txn& txn, const proto::PutRetention& command) {
     return answer;
 }
 
-Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command) {
+CommandResult apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command) {
     return change_version(
         txn, version_named_by(command), proto::FeedRecord::LEGAL_HOLD,
         [&](const proto::BucketCounters& counters,
@@ -128,7 +128,7 @@ Answered apply_put_legal_hold(Txn& txn, const proto::PutLegalHold& command) {
         });
 }
 
-Answered apply_accept_time(Txn& txn, const proto::AcceptTime& command) {
+CommandResult apply_accept_time(Txn& txn, const proto::AcceptTime& command) {
     const std::uint64_t until_ms = std::min(command.until_ms(), txn.date_ms());
     if (txn.counts_lock_time()) txn.set_lock_ms(std::max(txn.lock_ms(), until_ms));
     return Answer{};

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/master_keys.h"
 #include "meta/counts/blob_counts.h"
 #include "meta/schema/level.h"
@@ -35,7 +35,7 @@ Result<std::optional<BlobEntry>> find_live(const Txn& txn, const BlobId& named) 
     return BlobEntry{*id, std::move(*blob)};
 }
 
-Result<bool> is_spent(const Txn& txn, const BlobId& id) {
+Result<bool> is_blob_id_taken(const Txn& txn, const BlobId& id) {
     for (const std::string& row : {blob_row(id), garbage_row(id), alias_row(id)}) {
         TRY_ASSIGN(const bool exists, txn.exists(row));
         if (exists) return true;
@@ -56,7 +56,7 @@ Result<std::optional<NodeId>> holder_of(const Txn& txn, const proto::Blob& blob)
     return *id;
 }
 
-Result<void> enter_blob(Txn& txn, const BlobEntry& entry) {
+Result<void> add_live_blob(Txn& txn, const BlobEntry& entry) {
     TRY(put_live(txn, entry));
     if (entry.blob.missing() != 0) txn.put(degraded_row(entry.id), std::string());
     if (entry.blob.is_narrowed()) txn.put(narrowed_row(entry.id), std::string());

@@ -20,13 +20,13 @@ namespace hamster::meta {
 // new id of a re-encoded blob is not such a name, and gives nullopt. May fail with kContradiction.
 Result<std::optional<BlobEntry>> find_live(const Txn& txn, const BlobId& named);
 // Whether the id is taken: by a live blob, by garbage, or as the alias of a re-encoded blob.
-Result<bool> is_spent(const Txn& txn, const BlobId& id);
+Result<bool> is_blob_id_taken(const Txn& txn, const BlobId& id);
 // Returns the node with the only shard of a blob that is not placed by the layout. nullopt stands
 // for the founding node, while the cluster has not recorded one yet.
 Result<std::optional<NodeId>> holder_of(const Txn& txn, const proto::Blob& blob);
 
 // Adds a new live blob.
-Result<void> enter_blob(Txn& txn, const BlobEntry& entry);
+Result<void> add_live_blob(Txn& txn, const BlobEntry& entry);
 // Rewrites the row of a live blob, with other references or fewer missing shards. A blob without
 // references gives kContradiction.
 Result<void> put_live(Txn& txn, const BlobEntry& entry);

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
@@ -107,12 +107,12 @@ Result<Refusal> judge_disk_going(const Txn& txn, std::span<const proto::Node> me
 Result<bool> may_hold_objects(const Txn& txn, const proto::Disk& disk) {
     const base::DiskId id = disk_id_of(disk);
     TRY_ASSIGN(const bool holds_blobs, txn.exists(blobs_held_row(base::node_of_first(id))));
-    TRY_ASSIGN(const PartitionPlaces first, load_places(txn, 0));
+    TRY_ASSIGN(const PartitionDisks first, load_places(txn, 0));
     if (holds_blobs || first.nodes.front() == id) return true;
     return is_in_layout(txn, {&disk, 1});
 }
 
-Answered put_member(Txn& txn, const proto::Node& member) {
+CommandResult put_member(Txn& txn, const proto::Node& member) {
     const auto id = NodeId::from_bytes(member.node_id());
     if (!id) return Txn::contradiction(table_prefix(Table::kNode));
     txn.put(node_row(*id), member);
@@ -155,9 +155,9 @@ Result<bool> is_in_layout(const Txn& txn, std::span<const proto::Disk> disks) {
     std::set<base::DiskId> ids;
     for (const proto::Disk& disk : disks) ids.insert(disk_id_of(disk));
     const auto is_one = [&ids](const base::DiskId& disk) { return ids.contains(disk); };
-    return std::ranges::any_of(all, [&is_one](const PartitionPlaces& places) {
+    return std::ranges::any_of(all, [&is_one](const PartitionDisks& places) {
         return std::ranges::any_of(places.nodes, is_one) ||
-               std::ranges::any_of(places.sources, is_one, &PartitionPlaces::Source::node);
+               std::ranges::any_of(places.sources, is_one, &PartitionDisks::Source::node);
     });
 }
 
@@ -171,7 +171,7 @@ proto::Node with_new_disks(proto::Node node) {
 }
 
 Result<Refusal> judge_disks(const Txn& txn, const proto::Node& node) {
-    if (auto flaw = flaw_of_disks(node)) return refuse(Answer::INVALID_REQUEST, *std::move(flaw));
+    if (auto flaw = disks_error(node)) return refuse(Answer::INVALID_REQUEST, *std::move(flaw));
     TRY_ASSIGN(auto others, load_members(txn));
     std::erase_if(others, [&node](const auto& other) { return other.node_id() == node.node_id(); });
     const DiskMap taken(others);
@@ -190,7 +190,7 @@ Result<Refusal> judge_disks(const Txn& txn, const proto::Node& node) {
     return refuse(Answer::INVALID_REQUEST, "the cluster has as many disks as it can");
 }
 
-Answered apply_put_disks(Txn& txn, const proto::PutDisks& command) {
+CommandResult apply_put_disks(Txn& txn, const proto::PutDisks& command) {
     const auto id = NodeId::from_bytes(command.node_id());
     if (!id || command.disks().empty() || std::cmp_greater(command.disks_size(), 2 * kMaxDisks)) {
         return refuse(Answer::INVALID_REQUEST, "malformed node id or list of disks");
@@ -206,7 +206,7 @@ Answered apply_put_disks(Txn& txn, const proto::PutDisks& command) {
     return put_member(txn, *member);
 }
 
-Answered apply_set_disk_state(Txn& txn, const proto::SetDiskState& command) {
+CommandResult apply_set_disk_state(Txn& txn, const proto::SetDiskState& command) {
     const auto id = base::DiskId::from_bytes(command.disk_id());
     if (!id || !proto::Disk::State_IsValid(command.state())) {
         return refuse(Answer::INVALID_REQUEST, "malformed disk id or state");
@@ -228,7 +228,7 @@ Answered apply_set_disk_state(Txn& txn, const proto::SetDiskState& command) {
     return put_member(txn, *member);
 }
 
-Answered apply_remove_disk(Txn& txn, const proto::RemoveDisk& command) {
+CommandResult apply_remove_disk(Txn& txn, const proto::RemoveDisk& command) {
     const auto id = base::DiskId::from_bytes(command.disk_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed disk id");
     TRY_ASSIGN(auto all, load_members(txn));

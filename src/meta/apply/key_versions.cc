@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/planted.h"
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
 #include "meta/apply/references.h"
 #include "meta/apply/upload_watch.h"
 #include "meta/apply/usage_counts.h"
@@ -16,8 +16,8 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/doubts.h"
-#include "meta/transfer/owed.h"
+#include "meta/transfer/link_divergence.h"
+#include "meta/transfer/replication_queue.h"
 #include "meta/transfer/withheld.h"
 #include "meta/view/view.h"
 
@@ -184,11 +184,12 @@ Result<void> KeyVersions::erase(const VersionId& id, const proto::Version& versi
         TRY(forget_withheld(*txn_, bucket_, withheld_row(bucket_, *key_, name_of(version))));
     }
     if (counters_->has_replication()) {
-        TRY(forget_owed(*txn_, bucket_, *key_, version));
+        TRY(dequeue_version(*txn_, bucket_, *key_, version));
     }
     if (!counters_->has_lifecycle() || counters_->versioning() != proto::VERSIONING_NEVER)
         return {};
-    return txn_->attempt([&](Txn& part) { return forget_only(part, bucket_, *key_, version); });
+    return txn_->attempt(
+        [&](Txn& part) { return cancel_expiry_check(part, bucket_, *key_, version); });
 }
 
 Result<void> KeyVersions::drop_noncurrent(const proto::Version& version) {
@@ -200,10 +201,10 @@ Result<void> KeyVersions::drop_noncurrent(const proto::Version& version) {
 Result<void> KeyVersions::note(const proto::Version& newest, bool has_older) {
     if (!counters_->has_lifecycle()) return {};
     return txn_->attempt(
-        [&](Txn& part) { return note_newest(part, bucket_, *key_, newest, has_older); });
+        [&](Txn& part) { return schedule_for_newest(part, bucket_, *key_, newest, has_older); });
 }
 
-Result<void> KeyVersions::tell_uploads() {
+Result<void> KeyVersions::notify_uploads() {
     if (counters_->uploads() == 0) return {};
     return count_key_change(*txn_, bucket_, *key_);
 }
@@ -223,7 +224,7 @@ Result<void> KeyVersions::store(const VersionId& id, const proto::Version& versi
     TRY(count_change(*txn_, bucket_, *counters_, {.row = row, .come = share_of(version)}));
     txn_->put(std::move(row), version);
     if (counters_->has_replication()) {
-        TRY(owe_new(*txn_, bucket_, *key_, version));
+        TRY(enqueue_new_version(*txn_, bucket_, *key_, version));
     }
     const auto kind = version.delete_marker() ? FeedRecord::MARKER_PUT : FeedRecord::OBJECT_PUT;
     FeedRecord& record = record_version(*txn_, kind, bucket_, *key_, id, version);
@@ -256,7 +257,7 @@ Result<void> KeyVersions::put_newest(proto::Version* version) {
     TRY(store(id, *version, replaced));
     TRY(note(*version, counters_->versioning() != proto::VERSIONING_NEVER));
     if (was_present_ || !version->delete_marker()) {
-        TRY(tell_uploads());
+        TRY(notify_uploads());
     }
     return show(*version);
 }
@@ -272,7 +273,7 @@ Result<void> KeyVersions::show(const std::optional<proto::Version>& newest) {
     return count_objects(bucket_, *counters_, is_shown ? 1 : 0, was_present_ ? 1 : 0);
 }
 
-Answered KeyVersions::add(proto::Version version) {
+CommandResult KeyVersions::add(proto::Version version) {
     TRY_ASSIGN(const auto unreachable, judge_new_key(*txn_, *key_));
     if (unreachable) return *unreachable;
     version.clear_delete_marker();
@@ -306,7 +307,7 @@ Result<std::optional<proto::Version>> KeyVersions::uncover(const proto::Version&
     return below;
 }
 
-Answered KeyVersions::insert(proto::Version version, const VersionId& place, bool is_current) {
+CommandResult KeyVersions::insert(proto::Version version, const VersionId& place, bool is_current) {
     const VersionId name = name_of(version);
     const VersionId id = name.is_zero() ? VersionId{} : place;
     const bool is_versioned = counters_->versioning() != proto::VERSIONING_NEVER;
@@ -339,7 +340,7 @@ Answered KeyVersions::insert(proto::Version version, const VersionId& place, boo
     const proto::Version& newest = is_newest ? version : *other;
     TRY(note(newest, other.has_value()));
     if ((is_newest || replaced) && (was_present_ || !newest.delete_marker())) {
-        TRY(tell_uploads());
+        TRY(notify_uploads());
     }
     TRY(show(newest));
     return answer_of_put(version);
@@ -370,16 +371,16 @@ Result<void> KeyVersions::move_up(const proto::Version& version, const VersionId
     txn_->put(row_of(id), moved);
     counters_->set_has_moved_versions(true);
     if (counters_->has_replication()) {
-        TRY(forget_owed(*txn_, bucket_, *key_, version));
-        TRY(owe_new(*txn_, bucket_, *key_, moved));
+        TRY(dequeue_version(*txn_, bucket_, *key_, version));
+        TRY(enqueue_new_version(*txn_, bucket_, *key_, moved));
         TRY(txn_->attempt(
-            [&](Txn& part) { return doubt_links(part, bucket_, *key_, top, moved); }));
+            [&](Txn& part) { return flag_link_divergence(part, bucket_, *key_, top, moved); }));
     }
     TRY(note(moved, true));
     if (!is_newest) return {};
     record_version(*txn_, FeedRecord::CLUSTER, bucket_, *key_, id, moved)
         .set_value(std::string(kMadeCurrent));
-    TRY(tell_uploads());
+    TRY(notify_uploads());
     return show(moved);
 }
 
@@ -388,13 +389,13 @@ Result<std::optional<proto::Version>> KeyVersions::newest() const {
     return newest_without(VersionId{});
 }
 
-Answered KeyVersions::hide(const std::string& owner, bool is_of_lifecycle) {
+CommandResult KeyVersions::hide(const std::string& owner, bool is_of_lifecycle) {
     Answer answer;
     if (counters_->versioning() == proto::VERSIONING_NEVER) {
         if (!null_) return answer;  // deleting what is not there succeeds
         TRY(drop_null());
         TRY(show(std::nullopt));
-        TRY(tell_uploads());
+        TRY(notify_uploads());
         return answer;
     }
     TRY_ASSIGN(const auto unreachable, judge_new_key(*txn_, *key_));
@@ -429,17 +430,18 @@ Result<std::optional<proto::Version>> KeyVersions::newest_without(const VersionI
     return newest;
 }
 
-Answered KeyVersions::remove(const VersionId& id, const proto::Version& version, bool bypasses) {
+CommandResult KeyVersions::remove(const VersionId& id, const proto::Version& version,
+                                  bool bypasses) {
     std::optional<proto::Version> next;
     if (counters_->versioning() != proto::VERSIONING_NEVER) {
         TRY_ASSIGN(next, newest_without(id));
     }
     if (was_present_ ? present_id() == id : next && !next->delete_marker()) {
-        TRY(tell_uploads());
+        TRY(notify_uploads());
     }
     if (counters_->has_replication() && (!next || place_of(*next) < place_of(version))) {
         TRY(txn_->attempt(
-            [&](Txn& part) { return doubt_links(part, bucket_, *key_, version, next); }));
+            [&](Txn& part) { return flag_link_divergence(part, bucket_, *key_, version, next); }));
     }
     TRY(drop(id, version, bypasses));
     const auto next_id = next ? VersionId::from_bytes(next->version_id()) : std::nullopt;
@@ -472,8 +474,8 @@ Result<std::optional<proto::Version>> load_named(const Txn& txn, const BucketId&
     return version;
 }
 
-Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind kind,
-                        const ChangeVersion& change) {
+CommandResult change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind kind,
+                             const ChangeVersion& change) {
     const auto bucket = BucketId::from_bytes(named.bucket_id);
     if (!bucket || named.key.empty() || named.key.size() > kMaxKeyBytes) {
         return refuse(Answer::INVALID_REQUEST, "malformed bucket id or key");
@@ -497,15 +499,15 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
     }
     if (!version || version->delete_marker()) return refuse(Answer::NO_SUCH_VERSION);
     const std::string row = version_row(*bucket, named.key, *id);
-    const VersionShare share = share_of(*version);
+    const VersionUsage share = share_of(*version);
     const proto::Retention retention = version->retention();
     if (auto refusal = change(*counters, *version)) return *refusal;
     TRY(date_change(txn, kind, retention, &*version));
-    TRY(overtake_withheld(txn, *bucket, named.key, *version, kind));
+    TRY(supersede_withheld(txn, *bucket, named.key, *version, kind));
     if (counters->has_replication() && named.is_passed_on && kind != FeedRecord::OBJECT_ACL) {
-        TRY(owe_change(txn, *bucket, named.key, &*version));
+        TRY(enqueue_change(txn, *bucket, named.key, &*version));
     } else if (counters->has_replication()) {
-        TRY(owe_to_site(txn, *bucket, named.key, *version));
+        TRY(enqueue_for_site(txn, *bucket, named.key, *version));
     }
     txn.put(row, *version);
     record_version(txn, kind, *bucket, named.key, *id, *version);
@@ -515,7 +517,7 @@ Answered change_version(Txn& txn, const NamedVersion& named, FeedRecord::Kind ki
     }
     if (counters->has_lifecycle()) {
         TRY(txn.attempt(
-            [&](Txn& part) { return note_changed(part, *bucket, named.key, *version); }));
+            [&](Txn& part) { return schedule_for_changed(part, *bucket, named.key, *version); }));
     }
     return answer_about(*version);
 }

@@ -14,7 +14,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/txn.h"
 #include "meta/schema/keyspace.h"
 #include "proto/commands.pb.h"
@@ -40,21 +40,21 @@ class KeyVersions {
     [[nodiscard]] Result<std::optional<proto::Version>> newest() const;
 
     // Adds a new version, whose blob references were already taken. Returns the answer of a PUT.
-    Answered add(proto::Version version);
+    CommandResult add(proto::Version version);
     // The same for a version from another store, at the sort position `place`: it need not be the
     // newest. It has its origin and its date already, and gets no default retention. A null version
     // replaces the existing one. `is_current`: it is the current version in that store, so the
     // expiration of an older one here must not hide it.
-    Answered insert(proto::Version version, const VersionId& place, bool is_current);
+    CommandResult insert(proto::Version version, const VersionId& place, bool is_current);
     // Moves a version to a free, higher sort position. It keeps all that clients see of it: id,
     // date, bytes and locks. `top` is the newest version so far, and must be another one.
     Result<void> move_up(const proto::Version& version, const VersionId& place,
                          const proto::Version& top);
     // A DELETE without a version id: removes the object, or adds a delete marker with this owner.
-    Answered hide(const std::string& owner, bool is_of_lifecycle = false);
+    CommandResult hide(const std::string& owner, bool is_of_lifecycle = false);
     // Deletes this version permanently, unless it is locked. The one below it may become the
     // newest. `bypasses` is as for is_locked().
-    Answered remove(const VersionId& id, const proto::Version& version, bool bypasses);
+    CommandResult remove(const VersionId& id, const proto::Version& version, bool bypasses);
     // The same for a noncurrent version that is not locked.
     Result<void> drop_noncurrent(const proto::Version& version);
 
@@ -78,7 +78,7 @@ class KeyVersions {
     Result<std::optional<proto::Version>> newest_without(const VersionId& but) const;
     Result<void> show(const std::optional<proto::Version>& newest);
     // Tells the key's unfinished uploads that its object was replaced or deleted.
-    Result<void> tell_uploads();
+    Result<void> notify_uploads();
     // Schedules the lifecycle checks. Unreadable rules never block a write.
     Result<void> note(const proto::Version& newest, bool has_older);
     [[nodiscard]] std::string row_of(const VersionId& id) const {
@@ -112,8 +112,8 @@ Result<std::optional<proto::Version>> load_named(const Txn& txn, const BucketId&
 // A callback that changes the attributes of a version, or returns a refusal.
 using ChangeVersion =
     std::function<std::optional<proto::Answer>(const proto::BucketCounters&, proto::Version&)>;
-Answered change_version(Txn& txn, const NamedVersion& named, proto::FeedRecord::Kind kind,
-                        const ChangeVersion& change);
+CommandResult change_version(Txn& txn, const NamedVersion& named, proto::FeedRecord::Kind kind,
+                             const ChangeVersion& change);
 
 // Records since when a version has its locks, where that is not set yet.
 void note_lock(proto::Version& version, const Txn& txn);

@@ -11,7 +11,7 @@ namespace {
 
 using namespace testing;
 
-using Source = PartitionPlaces::Source;
+using Source = PartitionDisks::Source;
 
 constexpr std::uint64_t kNodes = 6;
 constexpr std::uint64_t kBytes = 9;
@@ -83,7 +83,7 @@ class Cluster : public LayoutTest {
         }
         return out;
     }
-    PartitionPlaces of(const BlobId& blob) { return places(base::partition_of(blob)); }
+    PartitionDisks of(const BlobId& blob) { return places(base::partition_of(blob)); }
     bool is_found(const BlobEntry& entry, std::uint8_t i) {
         const auto asked = places_of(entry.blob, of(entry.id), slot(i), n(1));
         const auto& having = disks_[entry.id][i];
@@ -144,7 +144,7 @@ class Cluster : public LayoutTest {
     // Shards are written under the layout that the coordinator knows, then committed.
     void write_shards(const proto::NewBlob& blob) {
         const BlobId id = as_id<BlobId>(blob.blob_id());
-        const PartitionPlaces& then = known_[blob.layout_version()][base::partition_of(id)];
+        const PartitionDisks& then = known_[blob.layout_version()][base::partition_of(id)];
         for (std::uint8_t i = 0; i < width_of(blob.geometry()); ++i) {
             if (is_missing(blob.geometry(), slot(i))) continue;
             disks_[id][i].insert(then.nodes[i]);
@@ -201,7 +201,7 @@ class Cluster : public LayoutTest {
     // The node of a slot fetches what it lacks in a view, from where the view says.
     void copy_slot(Dice& dice) {
         const std::uint16_t partition = partition_of(kLetters[dice.below(kLetters.size())]);
-        const PartitionPlaces now = places(partition);
+        const PartitionDisks now = places(partition);
         const auto i = static_cast<std::uint8_t>(dice.below(now.nodes.size()));
         for (const BlobEntry& entry : live()) {
             if (base::partition_of(entry.id) != partition || !entry.blob.placed()) continue;
@@ -217,7 +217,7 @@ class Cluster : public LayoutTest {
     void rebuild(Dice& dice) {
         const auto entry = some_blob(dice);
         if (!entry) return;
-        const PartitionPlaces now = of(entry->id);
+        const PartitionDisks now = of(entry->id);
         for (std::uint8_t i = 0; i < width_of(entry->blob); ++i) {
             if (entry->blob.placed() && !is_missing(entry->blob, slot(i))) continue;
             disks_[entry->id][i].insert(now.nodes[i]);
@@ -257,7 +257,7 @@ class Cluster : public LayoutTest {
         }
     }
     bool belongs(const BlobEntry& entry, base::Slot of_slot, const base::DiskId& node) {
-        const PartitionPlaces now = of(entry.id);
+        const PartitionDisks now = of(entry.id);
         const auto asked = places_of(entry.blob, now, of_slot, n(1));
         return std::ranges::find(asked, node) != asked.end() ||
                (of_slot.value < now.nodes.size() && now.nodes[of_slot.value] == node) ||
@@ -265,7 +265,7 @@ class Cluster : public LayoutTest {
     }
 
     Disks disks_;
-    std::map<std::uint64_t, std::map<std::uint16_t, PartitionPlaces>> known_;  // by version
+    std::map<std::uint64_t, std::map<std::uint16_t, PartitionDisks>> known_;  // by version
     std::vector<Command> on_their_way_;
     std::uint64_t blobs_ = 0;
 };

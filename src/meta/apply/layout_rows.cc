@@ -9,7 +9,7 @@ namespace hamster::meta {
 
 namespace {
 
-Result<PartitionPlaces> without_row(const Txn& txn) {
+Result<PartitionDisks> without_row(const Txn& txn) {
     const std::string row = system_row("trust");
     TRY_ASSIGN(const auto trust, txn.load<proto::Trust>(row));
     const auto founder = trust ? NodeId::from_bytes(trust->founder()) : NodeId{};
@@ -33,16 +33,16 @@ Result<proto::Layout> load_layout(const Txn& txn) {
     return judged(parse_layout(*bytes), row);
 }
 
-Result<PartitionPlaces> load_places(const Txn& txn, std::uint16_t partition) {
+Result<PartitionDisks> load_places(const Txn& txn, std::uint16_t partition) {
     const std::string row = layout_row(partition);
     TRY_ASSIGN(const auto bytes, txn.get(row));
     if (!bytes) return without_row(txn);
     return judged(parse_places(*bytes), row);
 }
 
-Result<std::vector<PartitionPlaces>> load_all_places(const Txn& txn) {
+Result<std::vector<PartitionDisks>> load_all_places(const Txn& txn) {
     TRY_ASSIGN(const auto first, without_row(txn));
-    std::vector<PartitionPlaces> all(base::partitions(), first);
+    std::vector<PartitionDisks> all(base::partitions(), first);
     const std::string table = table_prefix(Table::kLayout);
     TRY_ASSIGN(const auto rows, txn.scan(table, after_prefix(table), base::partitions()));
     for (const Txn::Row& row : rows) {
@@ -56,7 +56,7 @@ Result<std::vector<PartitionPlaces>> load_all_places(const Txn& txn) {
     return all;
 }
 
-bool is_place(const PartitionPlaces& places, base::Slot slot, const base::DiskId& node,
+bool is_place(const PartitionDisks& places, base::Slot slot, const base::DiskId& node,
               std::uint64_t version) {
     return places.version == version && slot.value < places.nodes.size() &&
            places.nodes[slot.value] == node;
@@ -68,7 +68,7 @@ Result<void> put_layout(Txn& txn, const proto::Layout& layout) {
     return end_counting(txn);
 }
 
-void put_places(Txn& txn, std::uint16_t partition, const PartitionPlaces& places) {
+void put_places(Txn& txn, std::uint16_t partition, const PartitionDisks& places) {
     txn.put(layout_row(partition), row_of(places));
 }
 

@@ -17,15 +17,15 @@ namespace hamster::meta {
 // Returns the initial layout if there is no row; kContradiction if the row is malformed.
 Result<proto::Layout> load_layout(const Txn& txn);
 // partition < 4096.
-Result<PartitionPlaces> load_places(const Txn& txn, std::uint16_t partition);
+Result<PartitionDisks> load_places(const Txn& txn, std::uint16_t partition);
 // Every partition, in order, as earlier commands left it.
-Result<std::vector<PartitionPlaces>> load_all_places(const Txn& txn);
+Result<std::vector<PartitionDisks>> load_all_places(const Txn& txn);
 // Whether the slot is on the disk `node`, and the partition was last changed in layout `version`.
-bool is_place(const PartitionPlaces& places, base::Slot slot, const base::DiskId& node,
+bool is_place(const PartitionDisks& places, base::Slot slot, const base::DiskId& node,
               std::uint64_t version);
 
 // Stores the layout. From the first call on, blobs are counted by geometry.
 Result<void> put_layout(Txn& txn, const proto::Layout& layout);
-void put_places(Txn& txn, std::uint16_t partition, const PartitionPlaces& places);
+void put_places(Txn& txn, std::uint16_t partition, const PartitionDisks& places);
 
 }  // namespace hamster::meta

@@ -4,7 +4,7 @@
 
 #include "base/planted.h"
 #include "crypto/body_cipher.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 
@@ -94,7 +94,7 @@ Result<void> count_seal(Txn& txn, const proto::Seal& seal, std::uint64_t more, s
     return {};
 }
 
-Answered apply_put_master_key(Txn& txn, const proto::PutMasterKey& command) {
+CommandResult apply_put_master_key(Txn& txn, const proto::PutMasterKey& command) {
     const bool is_sealed =
         command.outside().empty()
             ? is_sealed_key(command.sealed())
@@ -120,7 +120,7 @@ Answered apply_put_master_key(Txn& txn, const proto::PutMasterKey& command) {
     }
     for (const Version& old : key->versions()) {
         if (old.outside().empty() || old.outside() == command.outside()) continue;
-        TRY(outdate_backups(txn, Outdating::kMasterKey, 0));
+        TRY(invalidate_backups(txn, BackupInvalidation::kMasterKey, 0));
     }
     Version& version = *key->add_versions();
     version.set_number(command.number());
@@ -133,7 +133,7 @@ Answered apply_put_master_key(Txn& txn, const proto::PutMasterKey& command) {
 }
 
 // What the older bodies were told stays true, whatever becomes of new ones.
-Answered apply_set_encryption(Txn& txn, const proto::SetEncryption& command) {
+CommandResult apply_set_encryption(Txn& txn, const proto::SetEncryption& command) {
     const std::string row = system_row("encryption");
     TRY_ASSIGN(const auto before, txn.load<proto::ClusterEncryption>(row));
     proto::ClusterEncryption next = command.encryption();
@@ -142,7 +142,7 @@ Answered apply_set_encryption(Txn& txn, const proto::SetEncryption& command) {
     return Answer{};
 }
 
-Answered apply_disable_master_key(Txn& txn, const proto::DisableMasterKey& command) {
+CommandResult apply_disable_master_key(Txn& txn, const proto::DisableMasterKey& command) {
     if (command.name().empty()) {
         return refuse(Answer::INVALID_REQUEST, "the cluster's own key cannot be disabled");
     }
@@ -154,7 +154,7 @@ Answered apply_disable_master_key(Txn& txn, const proto::DisableMasterKey& comma
     return Answer{};
 }
 
-Answered apply_reseal(Txn& txn, const proto::Reseal& command) {
+CommandResult apply_reseal(Txn& txn, const proto::Reseal& command) {
     TRY_ASSIGN(const auto key, txn.load<proto::MasterKey>(master_key_row(command.master())));
     if (!key || newest_of(*key) != command.version()) {
         return refuse(Answer::MASTER_KEY_CHANGED, "there is another newest version");
@@ -171,7 +171,7 @@ Answered apply_reseal(Txn& txn, const proto::Reseal& command) {
     return Answer{};
 }
 
-Answered apply_drop_master_versions(Txn& txn, const proto::DropMasterVersions& command) {
+CommandResult apply_drop_master_versions(Txn& txn, const proto::DropMasterVersions& command) {
     const std::string row = master_key_row(command.name());
     TRY_ASSIGN(const auto key, txn.load<proto::MasterKey>(row));
     if (!key) return refuse(Answer::MASTER_KEY_CHANGED, "there is no such key");

@@ -201,12 +201,12 @@ class Model {
         }
     }
     // Was a blob's, as its name or as the id that it lies or lay under.
-    bool is_spent(const std::string& id) const {
+    bool is_blob_id_taken(const std::string& id) const {
         return is_live(id) || gone.contains(id) || !name_of(id).empty();
     }
     Answer::Status replace(const proto::ReplaceBlob& c) {
         const std::string name = name_of(c.blob_id());
-        if (name.empty() || is_spent(c.by().blob_id())) return Answer::BLOB_GONE;
+        if (name.empty() || is_blob_id_taken(c.by().blob_id())) return Answer::BLOB_GONE;
         if (c.by().geometry().size() != size_of(name)) return Answer::INVALID_REQUEST;
         gone.insert(c.blob_id());
         moved_[name] = c.by().blob_id();
@@ -215,7 +215,7 @@ class Model {
     template <class Command>
     Answer::Status blobs(const Command& c) const {
         for (const auto& fresh : c.new_blobs()) {
-            if (is_spent(fresh.blob_id())) return Answer::BLOB_GONE;
+            if (is_blob_id_taken(fresh.blob_id())) return Answer::BLOB_GONE;
         }
         for (const auto& shared : c.shared_blobs()) {
             if (!is_live(shared)) return Answer::BLOB_GONE;
@@ -517,7 +517,7 @@ TEST(ModelReplicas, RocksDbAndMemoryHoldTheSameBytes) {
         auto rocks = kv::open_rocksdb(&sim.harness(), path, kv::Options{}, nullptr);
         ASSERT_TRUE(rocks) << rocks.error().context;
         Generator generator(99);
-        Staging staging(**rocks);
+        WriteBuffer staging(**rocks);
         BareReplica replica;
         Model model;
         for (std::uint64_t step = 1; step <= 300; ++step) {

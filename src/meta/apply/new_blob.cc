@@ -6,8 +6,8 @@
 #include "base/assert.h"
 #include "base/planted.h"
 #include "erasure/stripe.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/blob_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/layout_rows.h"
 #include "meta/apply/master_keys.h"
 #include "meta/schema/disks.h"
@@ -103,7 +103,7 @@ Result<Refusal> judge_new_blob(const Txn& txn, const proto::NewBlob& candidate) 
         txn.stamp_ms() - candidate.sealed_ms() > kCommitWindowMs) {
         return refuse(Answer::BLOB_GONE, "blob " + id.hex() + " was sealed too long ago");
     }
-    TRY_ASSIGN(const bool spent, is_spent(txn, id));
+    TRY_ASSIGN(const bool spent, is_blob_id_taken(txn, id));
     if (spent) return refuse(Answer::BLOB_GONE, "blob " + id.hex() + " is not new");
     if (candidate.geometry().has_seal()) {
         TRY_ASSIGN(auto refusal, judge_seal(txn, candidate.geometry().seal()));

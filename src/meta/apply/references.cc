@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "meta/apply/apply_parts.h"
 #include "meta/apply/blob_rows.h"
+#include "meta/apply/handlers.h"
 #include "meta/apply/master_keys.h"
 #include "meta/apply/new_blob.h"
 #include "meta/schema/keyspace.h"
@@ -95,7 +95,7 @@ Result<std::optional<Answer>> take_references(Txn& txn, const Parts& parts,
             return refuse(Answer::INVALID_REQUEST, "blob " + id.hex() + " is in no part");
         }
         TRY(count_references(blob.entry, blob.references, 0));
-        TRY(blob.is_new ? enter_blob(txn, blob.entry) : put_live(txn, blob.entry));
+        TRY(blob.is_new ? add_live_blob(txn, blob.entry) : put_live(txn, blob.entry));
     }
     return std::nullopt;
 }
@@ -116,7 +116,7 @@ Result<void> drop_reference(Txn& txn, const proto::Part& part) {
 
 // Only garbage goes: a blob that is live again, or unknown, is left as it is. So a repeated round
 // of the collector does no harm.
-Answered apply_drop_garbage(Txn& txn, const proto::DropGarbage& command) {
+CommandResult apply_drop_garbage(Txn& txn, const proto::DropGarbage& command) {
     for (const std::string& bytes : command.blob_ids()) {
         const auto id = BlobId::from_bytes(bytes);
         if (!id) return refuse(Answer::INVALID_REQUEST, "malformed blob id");

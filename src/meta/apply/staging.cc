@@ -34,7 +34,7 @@ void add_to(kv::Batch& batch, const Changes& changes) {
     }
 }
 
-Result<const RowValue*> Staging::find(const std::string& row) const {
+Result<const RowValue*> WriteBuffer::find(const std::string& row) const {
     if (const auto change = changes_.find(row); change != changes_.end()) return &change->second;
     const auto known = stored_.lower_bound(row);
     if (known != stored_.end() && known->first == row) return &known->second;
@@ -43,19 +43,19 @@ Result<const RowValue*> Staging::find(const std::string& row) const {
     return &stored_.emplace_hint(known, row, std::move(value))->second;
 }
 
-void Staging::take(Changes changes) {
+void WriteBuffer::take(Changes changes) {
     for (const auto& [row, value] : changes) bytes_ += memory_of(row, value);
     move_rows(changes, changes_);
 }
 
-Result<void> Staging::write_changes() {
+Result<void> WriteBuffer::write_changes() {
     if (changes_.empty()) return {};
     const auto batch = store_.batch();
     add_to(*batch, changes_);
     return store_.write(*batch);
 }
 
-Result<void> Staging::write() {
+Result<void> WriteBuffer::write() {
     TRY(write_changes());
     changes_.clear();
     stored_.clear();
@@ -63,13 +63,13 @@ Result<void> Staging::write() {
     return {};
 }
 
-Result<std::shared_ptr<const kv::Snapshot>> Staging::snapshot() {
+Result<std::shared_ptr<const kv::Snapshot>> WriteBuffer::snapshot() {
     TRY(write_changes());
     move_rows(changes_, stored_);
     return store_.snapshot();
 }
 
-Result<void> Staging::write_if_large() {
+Result<void> WriteBuffer::write_if_large() {
     if (bytes_ < kLargeBytes) return {};
     return write();
 }

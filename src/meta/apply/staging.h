@@ -29,14 +29,15 @@ using Changes = std::map<std::string, RowValue, std::less<>>;
 // Puts and erases in row order.
 void add_to(kv::Batch& batch, const Changes& changes);
 
-class Staging {
+class WriteBuffer {
   public:
     // `level` is the highest format level that the replica knows. `census` is notified of the
     // changes of live blobs, and may be null.
-    explicit Staging(kv::Store& store, std::uint32_t level = kLevel, BlobCensus* census = nullptr)
+    explicit WriteBuffer(kv::Store& store, std::uint32_t level = kLevel,
+                         BlobCensus* census = nullptr)
         : store_(store), level_(level), census_(census) {}
-    Staging(const Staging&) = delete;
-    Staging& operator=(const Staging&) = delete;
+    WriteBuffer(const WriteBuffer&) = delete;
+    WriteBuffer& operator=(const WriteBuffer&) = delete;
 
     // Never null. Valid until take(), write() or snapshot().
     [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;

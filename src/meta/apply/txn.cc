@@ -124,7 +124,7 @@ void Txn::join() {
 }
 
 // From the rows themselves, so that no command can forget it.
-Result<void> Txn::tell_census() {
+Result<void> Txn::update_census() {
     constexpr char kTable = static_cast<char>(Table::kBlob);
     std::map<std::uint16_t, std::vector<BlobCount>> changed;
     auto change = changes_.lower_bound(std::string_view(&kTable, 1));
@@ -145,7 +145,7 @@ Result<void> Txn::tell_census() {
         for (const BlobCount& count : counts) add_count(count, &*sum);
         renewed = encode_counts(*sum);
     }
-    TRY(kv::WarmOnly::end());  // up to here the command can be dropped, and applied again
+    TRY(kv::NonBlockingReads::end());  // up to here the command can be dropped, and applied again
     if (BlobCensus* const census = staging_.census()) {
         for (const auto& [partition, counts] : changed) census->note_change(partition, counts);
     }
@@ -154,7 +154,7 @@ Result<void> Txn::tell_census() {
 
 Result<void> Txn::commit() {
     HAMSTER_ASSERT(whole_ == nullptr && records_.empty());  // no record is forgotten
-    TRY(tell_census());
+    TRY(update_census());
     if (ranges_.empty()) {
         staging_.take(std::move(changes_));
         return {};

@@ -33,7 +33,7 @@ class Txn {
         std::uint64_t clocks_ms = 0;  // as in proto::Command
         DateMap dates = {};
     };
-    Txn(Staging& staging, base::LogIndex index, Times times)
+    Txn(WriteBuffer& staging, base::LogIndex index, Times times)
         : staging_(staging), index_(index), times_(std::move(times)) {}
     Txn(const Txn&) = delete;
     Txn& operator=(const Txn&) = delete;
@@ -155,14 +155,14 @@ class Txn {
     [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;
     // The same as it was before this command.
     [[nodiscard]] Result<const RowValue*> find_before(const std::string& row) const;
-    Result<void> tell_census();
+    Result<void> update_census();
     [[nodiscard]] bool was_scanned(std::string_view row) const;
 
     struct Range {
         std::string from;
         std::string to;
     };
-    Staging& staging_;
+    WriteBuffer& staging_;
     base::LogIndex index_;
     Times times_;
     Txn* whole_ = nullptr;

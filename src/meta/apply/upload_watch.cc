@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/level.h"
 
 namespace hamster::meta {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/object_lock.h"
 
 namespace hamster::meta {
@@ -58,7 +58,7 @@ Result<proto::Usage> change_owner_usage(Txn& txn, const UserId& owner, const pro
 
 // Puts the share into the row of its hour, or takes it out. Answers how many of its bytes count as
 // locked: none if that hour is over.
-Result<std::uint64_t> move_locked_bytes(Txn& txn, const BucketId& bucket, const VersionShare& share,
+Result<std::uint64_t> move_locked_bytes(Txn& txn, const BucketId& bucket, const VersionUsage& share,
                                         bool comes) {
     const std::uint64_t bytes = share.locked_bytes;
     if (bytes == 0 || share.has_legal_hold) return bytes;
@@ -78,7 +78,7 @@ Result<std::uint64_t> move_locked_bytes(Txn& txn, const BucketId& bucket, const 
 
 }  // namespace
 
-VersionShare share_of(const proto::Version& version) {
+VersionUsage share_of(const proto::Version& version) {
     if (version.delete_marker()) return {.is_marker = true};
     if (has_legal_hold(version)) return {.locked_bytes = version.size(), .has_legal_hold = true};
     if (!version.has_retention()) return {};
@@ -140,7 +140,7 @@ Result<Recounted> replace_counters(Txn& txn, const BucketId& bucket,
         const proto::BucketCounters& newest = counters == nullptr ? before : *counters;
         const proto::Usage less = before.has_usage() ? usage_of(before) : proto::Usage();
         const proto::Usage more = counters == nullptr ? proto::Usage() : usage_of(*counters);
-        out.growth = growth_of(stock_of(less), stock_of(more));
+        out.growth = growth_of(amount_of(less), amount_of(more));
         if (const auto owner = UserId::from_bytes(newest.usage().owner())) {
             TRY_ASSIGN(out.owner, change_owner_usage(txn, *owner, more, less));
         }

@@ -24,21 +24,21 @@
 namespace hamster::meta {
 
 // What one version contributes to these counters.
-struct VersionShare {
+struct VersionUsage {
     bool is_marker = false;
     std::uint64_t locked_bytes = 0;
     bool has_legal_hold = false;
     std::uint64_t until_hour = 0;  // as in locked_bytes_row(); only without a legal hold
-    bool operator==(const VersionShare&) const = default;
+    bool operator==(const VersionUsage&) const = default;
 };
-VersionShare share_of(const proto::Version& version);
+VersionUsage share_of(const proto::Version& version);
 
 // The version in `row` contributed `gone` before, and contributes `come` now. Either is empty if
 // there is no version.
 struct VersionChange {
     const std::string& row;
-    VersionShare gone = {};
-    VersionShare come = {};
+    VersionUsage gone = {};
+    VersionUsage come = {};
 };
 // Updates the counts for this change. The caller stores the counters.
 Result<void> count_change(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters,
@@ -52,7 +52,7 @@ void begin_usage(proto::BucketCounters& counters, const std::string& owner);
 Result<void> adopt_bucket(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters);
 
 struct Recounted {
-    Stock growth;        // of the bucket, and so of its owner
+    UsageAmount growth;  // of the bucket, and so of its owner
     proto::Usage owner;  // before that
 };
 // Puts the counters (null: erases them), and changes the owner's row by as much as they change.

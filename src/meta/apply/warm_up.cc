@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "kv/absent_store.h"
+#include "kv/failing_store.h"
 #include "meta/apply/apply.h"
 
 namespace hamster::meta {
@@ -14,7 +14,7 @@ class FrozenStore final : public kv::Store {
   public:
     explicit FrozenStore(std::shared_ptr<const kv::Snapshot> rows) : rows_(std::move(rows)) {}
 
-    std::unique_ptr<kv::Batch> batch() override { return std::make_unique<kv::AbsentBatch>(); }
+    std::unique_ptr<kv::Batch> batch() override { return std::make_unique<kv::NullBatch>(); }
     Result<void> write(kv::Batch& /*batch*/) override { return {}; }
     [[nodiscard]] Result<std::optional<std::string>> get(std::string_view key) const override {
         return rows_->get(key);
@@ -35,7 +35,7 @@ class FrozenStore final : public kv::Store {
 Result<void> warm_up(std::shared_ptr<const kv::Snapshot> rows, std::uint32_t level,
                      proto::Entry entry) {
     FrozenStore store(std::move(rows));
-    Staging staging(store, level);
+    WriteBuffer staging(store, level);
     TRY_ASSIGN(const proto::Applied state, applied(staging));
     entry.set_index(state.index() + 1);
     TRY(apply_entry(staging, entry));

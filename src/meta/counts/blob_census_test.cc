@@ -104,7 +104,7 @@ class History {
         command.set_stamp_ms(kStart);
         const auto salt = as_id<base::RequestId>(id16('r', ++index_));
         command.set_request_id(std::string(mint_request_id(kStart, salt).view()));
-        Staging staging(*store_, kLevel, tells_census ? &census : nullptr);
+        WriteBuffer staging(*store_, kLevel, tells_census ? &census : nullptr);
         const auto answer = meta::apply(staging, base::LogIndex{index_}, command);
         EXPECT_TRUE(answer && staging.write());
         return answer ? answer->status() : Answer::CONTRADICTION;

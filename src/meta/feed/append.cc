@@ -66,7 +66,7 @@ Result<void> complete(const Txn& txn, const proto::Command& command, FeedRecord*
         TRY_ASSIGN(auto name, txn.get(bucket_id_row(*bucket)));
         if (name) record->set_bucket(std::move(*name));
     }
-    make_regular(record);
+    normalize_record(record);
     return {};
 }
 
@@ -155,7 +155,7 @@ Result<void> append_records(Txn& txn, const proto::Command& command) {
     return {};
 }
 
-Answered apply_trim_feed(Txn& txn) {
+CommandResult apply_trim_feed(Txn& txn) {
     TRY_ASSIGN(auto head, load_feed_head(txn));
     if (!head) return refuse(proto::Answer::INVALID_REQUEST, "there is no feed yet");
     TRY(trim_feed(txn, *head));

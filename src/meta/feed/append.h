@@ -9,7 +9,7 @@
 
 #include <optional>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 
 namespace hamster::meta {
 
@@ -23,7 +23,7 @@ Result<void> continue_feed_after(Txn& txn, proto::Recovery* recovery);
 // command, and not inside Txn::attempt().
 Result<void> append_records(Txn& txn, const proto::Command& command);
 
-Answered apply_trim_feed(Txn& txn);
+CommandResult apply_trim_feed(Txn& txn);
 
 // nullopt: there is no feed yet.
 Result<std::optional<proto::FeedHead>> load_feed_head(Txn& txn);

@@ -7,7 +7,7 @@
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
-#include "meta/view/batons.h"
+#include "meta/view/fencing_tokens.h"
 
 namespace hamster::meta {
 
@@ -18,7 +18,7 @@ namespace {
 std::uint64_t id_of_move(const proto::Command& command, const proto::Answer& answer) {
     if (command.copy() != 0) return command.copy();
     const bool confirms =
-        command.put_baton().name() == kBatonOfMove && answer.status() == proto::Answer::OK;
+        command.put_baton().name() == kMoveFencingToken && answer.status() == proto::Answer::OK;
     return confirms ? command.put_baton().baton().value() : 0;
 }
 

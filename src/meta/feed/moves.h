@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 
 namespace hamster::meta {
 

@@ -95,7 +95,7 @@ Result<bool> move_to(const Txn& txn, const proto::MoveCursor& command, proto::Fe
 
 }  // namespace
 
-Answered apply_put_target(Txn& txn, const proto::PutTarget& command) {
+CommandResult apply_put_target(Txn& txn, const proto::PutTarget& command) {
     proto::FeedTarget target = command.target();
     TRY_ASSIGN(const auto head, load_feed_head(txn));
     if (!head || !is_well_formed(target)) {
@@ -125,7 +125,7 @@ Answered apply_put_target(Txn& txn, const proto::PutTarget& command) {
     return Answer{};
 }
 
-Answered apply_delete_target(Txn& txn, const proto::DeleteTarget& command) {
+CommandResult apply_delete_target(Txn& txn, const proto::DeleteTarget& command) {
     // The export is switched off instead: its key stays.
     if (!is_webhook_name(command.name())) return refuse(Answer::NO_SUCH_TARGET, command.name());
     TRY_ASSIGN(const bool exists, txn.exists(target_row(command.name())));
@@ -137,7 +137,7 @@ Answered apply_delete_target(Txn& txn, const proto::DeleteTarget& command) {
     return Answer{};
 }
 
-Answered apply_move_cursor(Txn& txn, const proto::MoveCursor& command) {
+CommandResult apply_move_cursor(Txn& txn, const proto::MoveCursor& command) {
     const std::string row = cursor_row(command.name());
     TRY_ASSIGN(auto cursor, txn.load<proto::FeedCursor>(row));
     if (!cursor || cursor->begun() != command.begun()) {

@@ -10,13 +10,13 @@
 #include <cstdint>
 #include <optional>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 
 namespace hamster::meta {
 
-Answered apply_put_target(Txn& txn, const proto::PutTarget& command);
-Answered apply_delete_target(Txn& txn, const proto::DeleteTarget& command);
-Answered apply_move_cursor(Txn& txn, const proto::MoveCursor& command);
+CommandResult apply_put_target(Txn& txn, const proto::PutTarget& command);
+CommandResult apply_delete_target(Txn& txn, const proto::DeleteTarget& command);
+CommandResult apply_move_cursor(Txn& txn, const proto::MoveCursor& command);
 
 // The refusal of rules that are malformed, or name a webhook that does not exist.
 Result<std::optional<proto::Answer>> judge_notifications(const Txn& txn,

@@ -118,10 +118,10 @@ Result<void> trim_feed(Txn& txn, proto::FeedHead& head) {
     for (const Follower& one : followers) wanted_from = std::min(wanted_from, one.waits_for);
     const bool is_full = head.bytes_so_far() - head.bytes_before() > limits.bytes;
     const auto goes = [&](const FeedEntry& entry) {
-        const std::uint64_t bytes_behind = head.bytes_so_far() - entry.row.bytes_so_far();
+        const std::uint64_t bytes_after = head.bytes_so_far() - entry.row.bytes_so_far();
         // A step ahead, so that the next record does not make it full again.
         if (is_full &&
-            bytes_behind + entry.row.ByteSizeLong() > limits.bytes - limits.bytes / kTrimSteps) {
+            bytes_after + entry.row.ByteSizeLong() > limits.bytes - limits.bytes / kTrimSteps) {
             return true;
         }
         return entry.record.sequence() < wanted_from &&

@@ -1,6 +1,6 @@
 // Records the newest backup of the metadata, and the changes after which that backup is no longer
 // enough (docs/adr/0030).
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 
@@ -15,14 +15,15 @@ Result<proto::BackupState> load_backup_state(const Txn& txn) {
     return std::move(state).value_or(proto::BackupState());
 }
 
-proto::BackupState::Change& change_of(proto::BackupState& state, Outdating what) {
-    if (what == Outdating::kRewritten) return *state.mutable_rewritten();
-    return what == Outdating::kMasterKey ? *state.mutable_master_key() : *state.mutable_secret();
+proto::BackupState::Change& change_of(proto::BackupState& state, BackupInvalidation what) {
+    if (what == BackupInvalidation::kRewritten) return *state.mutable_rewritten();
+    return what == BackupInvalidation::kMasterKey ? *state.mutable_master_key()
+                                                  : *state.mutable_secret();
 }
 
 }  // namespace
 
-Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command) {
+CommandResult apply_note_backup(Txn& txn, const proto::NoteBackup& command) {
     const proto::Backup& backup = command.backup();
     if (backup.index() == 0 || backup.index() >= txn.index().value ||
         backup.state_ms() > txn.stamp_ms() || backup.node().size() > kMaxBackupNodeBytes) {
@@ -32,7 +33,8 @@ Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command) {
     if (backup.index() <= state.newest().index()) return proto::Answer{};
     *state.mutable_newest() = backup;
     // Such a change may have come while the copy was written.
-    for (const auto what : {Outdating::kRewritten, Outdating::kMasterKey, Outdating::kSecret}) {
+    for (const auto what : {BackupInvalidation::kRewritten, BackupInvalidation::kMasterKey,
+                            BackupInvalidation::kSecret}) {
         proto::BackupState::Change& change = change_of(state, what);
         change.set_since_ms(change.last_index() > backup.index() ? txn.date_ms() : 0);
     }
@@ -40,7 +42,7 @@ Answered apply_note_backup(Txn& txn, const proto::NoteBackup& command) {
     return proto::Answer{};
 }
 
-Result<void> outdate_backups(Txn& txn, Outdating what, std::uint64_t made_ms) {
+Result<void> invalidate_backups(Txn& txn, BackupInvalidation what, std::uint64_t made_ms) {
     // Replicas of older releases do not look at the level here, and meet no contradiction.
     const auto level = load_level(txn);
     if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());

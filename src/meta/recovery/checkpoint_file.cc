@@ -7,9 +7,9 @@
 
 #include "base/encoding.h"
 #include "base/hash.h"
-#include "meta/replica/part_reader.h"
+#include "meta/replica/snapshot_part_reader.h"
 #include "meta/tables/table_copies.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::meta {
 
@@ -50,7 +50,7 @@ std::uint64_t add_frame(std::uint64_t total, std::string_view frame) {
 Task<Result<void>> check_not_cut(runtime::File* file, std::uint64_t size) {
     constexpr std::size_t kAround = kFrameHeadBytes + kFrameSumBytes;
     std::vector<std::byte> tail(std::min(size, kMaxEndFrameBytes));
-    CO_TRY(co_await wal::read_patiently(file, size - tail.size(), tail));
+    CO_TRY(co_await wal::read_with_retries(file, size - tail.size(), tail));
     for (std::string_view rest = base::as_text(tail); rest.size() >= kAround;
          rest.remove_prefix(1)) {
         const std::string_view payload = rest.substr(kFrameHeadBytes, rest.size() - kAround);
@@ -110,12 +110,12 @@ proto::CheckpointHead head_of(const CheckpointInfo& from) {
 }
 
 Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, OutgoingSnapshot from,
-                                Pace pace) {
+                                CheckpointThrottle pace) {
     FrameWriter out(file);
     CO_TRY(co_await out.begin());
     const CheckpointInfo info{from.at, from.members, from.stamp_ms, nullptr, from.date_offset_ms};
     CO_TRY(co_await out.add(FrameKind::kHead, head_of(info).SerializeAsString()));
-    PartReader reader(world, std::move(from), pace.is_over);
+    SnapshotPartReader reader(world, std::move(from), pace.is_over);
     std::uint64_t rows = 0;
     std::string after;
     for (bool is_last = false; !is_last;) {
@@ -134,7 +134,8 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
 
 }  // namespace
 
-Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time since) {
+Task<Result<void>> pause_after(runtime::World* world, CheckpointThrottle pace,
+                               runtime::Time since) {
     if (pace.rest > 0) {
         const runtime::Micros wanted = (world->clock.now() - since) * pace.rest;
         co_await world->clock.sleep(std::min(wanted, kLongestPause));
@@ -167,7 +168,7 @@ Task<Result<void>> write_table_list(runtime::Disk* disk, std::string path, Check
 }
 
 Task<Result<void>> write_checkpoint(runtime::World* world, std::string path, OutgoingSnapshot from,
-                                    Pace pace) {
+                                    CheckpointThrottle pace) {
     {
         CO_TRY_ASSIGN(const std::unique_ptr<runtime::File> file,
                       co_await world->disk.open(path, runtime::Disk::Mode::kCreate));
@@ -201,7 +202,7 @@ Task<Result<std::unique_ptr<CheckpointReader>>> CheckpointReader::open(runtime::
 
 Task<Result<void>> CheckpointReader::read_head() {
     std::string magic(kCheckpointMagic.size(), '\0');
-    CO_TRY(co_await wal::read_patiently(
+    CO_TRY(co_await wal::read_with_retries(
         file_.get(), 0,
         runtime::MutableBytes(reinterpret_cast<std::byte*>(magic.data()), magic.size())));
     if (magic != kCheckpointMagic) co_return damaged("no checkpoint of metadata");
@@ -238,14 +239,14 @@ Task<Result<void>> CheckpointReader::read_tables() {
 Task<Result<CheckpointReader::Frame>> CheckpointReader::read_frame() {
     std::array<std::byte, kFrameHeadBytes> head{};
     if (offset_ + kFrameHeadBytes + kFrameSumBytes > size_) co_return damaged("it ends");
-    CO_TRY(co_await wal::read_patiently(file_.get(), offset_, runtime::MutableBytes(head)));
+    CO_TRY(co_await wal::read_with_retries(file_.get(), offset_, runtime::MutableBytes(head)));
     const std::uint64_t length = base::load_le32(head.data());
     const std::uint64_t bytes = kFrameHeadBytes + length + kFrameSumBytes;
     if (length > kMaxFrameBytes || bytes > size_ - offset_) co_return damaged("damage");
     std::string frame(bytes, '\0');
     CO_TRY_ASSIGN(
         const std::size_t got,
-        co_await wal::read_patiently(
+        co_await wal::read_with_retries(
             file_.get(), offset_,
             runtime::MutableBytes(reinterpret_cast<std::byte*>(frame.data()), frame.size())));
     const base::Bytes all = base::as_bytes(frame);
@@ -302,7 +303,7 @@ std::vector<std::string> copies_named_in(std::string_view file) {
 }
 
 Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
-                                               std::string path, Pace pace) {
+                                               std::string path, CheckpointThrottle pace) {
     CO_TRY_ASSIGN(const std::unique_ptr<CheckpointReader> reader,
                   co_await CheckpointReader::open(disk, path));
     if (const SharedTableList list = reader->info().tables) {

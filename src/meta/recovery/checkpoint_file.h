@@ -22,19 +22,20 @@ inline constexpr std::string_view kUnfinishedName = "unfinished";  // the file t
 inline constexpr std::uint64_t kSyncEveryBytes = 8ULL << 20;
 
 // Throttles the writing of a checkpoint in favour of clients. The default is full speed.
-struct Pace {
+struct CheckpointThrottle {
     const std::atomic<bool>* is_over = nullptr;  // setting it cancels with kUnavailable
     std::uint64_t reserve_bytes = 0;             // less than this free on the disk: kNoSpace
     int rest = 0;  // the pause after each part, as a multiple of the time that the part took
 };
 // Pauses as `pace` says, after a part that was begun at `since`.
-runtime::Task<Result<void>> pause_after(runtime::World* world, Pace pace, runtime::Time since);
+runtime::Task<Result<void>> pause_after(runtime::World* world, CheckpointThrottle pace,
+                                        runtime::Time since);
 
 // Writes the file `path`. On success the content is durable and was read back; the name is durable
 // once the directory is synced. After an error the file is of no use. kCorrupt and kIo may concern
 // the source rows or the file.
 runtime::Task<Result<void>> write_checkpoint(runtime::World* world, std::string path,
-                                             OutgoingSnapshot from, Pace pace);
+                                             OutgoingSnapshot from, CheckpointThrottle pace);
 
 // The header of a checkpoint.
 struct CheckpointInfo {
@@ -87,6 +88,7 @@ std::vector<std::string> copies_named_in(std::string_view file);
 // Reads the whole checkpoint. Errors as the reader's; kCorrupt also if it was written with rows
 // missing. Copies of tables were checked for that when they were made, so their checksums suffice.
 runtime::Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
-                                                        std::string path, Pace pace = {});
+                                                        std::string path,
+                                                        CheckpointThrottle pace = {});
 
 }  // namespace hamster::meta

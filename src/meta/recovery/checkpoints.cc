@@ -47,7 +47,7 @@ Task<void> note_damaged_copies(runtime::Disk* disk, std::string checkpoint) {
     if (!noted) LOG_WARN("meta", "{} is not replaced yet: {}", checkpoint, noted.error().context);
 }
 
-Task<bool> goes_on_from(raft::Log* log, raft::Tail at) {
+Task<bool> log_continues_from(raft::Log* log, raft::Tail at) {
     if (at.index.value + 1 < log->first_index().value || at.index > log->last_index()) {
         co_return false;
     }
@@ -86,7 +86,7 @@ Task<void> Checkpoints::open(raft::Log* log) {
         co_return;
     }
     for (const Checkpoint& checkpoint : *found) {
-        const bool is_of_use = co_await goes_on_from(log, checkpoint.at);
+        const bool is_of_use = co_await log_continues_from(log, checkpoint.at);
         const bool is_replaced =
             checkpoint.tables && std::ranges::contains(kept_, checkpoint.side(), &Checkpoint::side);
         if (is_of_use && !is_replaced && kept_.size() < kCheckpointsKept)
@@ -145,7 +145,7 @@ Task<void> Checkpoints::wait_until_idle(const std::atomic<bool>* is_over) {
 Task<std::vector<std::string>> Checkpoints::find_damaged(const std::atomic<bool>* is_over) {
     std::vector<std::string> damaged;
     const std::vector<Checkpoint> all = kept_;
-    const Pace pace{is_over, 0, 1};
+    const CheckpointThrottle pace{is_over, 0, 1};
     for (const Checkpoint& one : all) {
         const auto read = co_await verify_checkpoint(world_, &world_->disk, one.path, pace);
         // A newer checkpoint may have replaced it during the read.
@@ -174,7 +174,7 @@ bool Checkpoints::is_due(std::uint64_t stamp_ms, std::uint64_t log_bytes,
     if (since_ms_ == 0) since_ms_ = stamp_ms;
     if (stamp_ms >= since_ms_ + options_.after_ms) return true;
     // Only a newer checkpoint lets the log be truncated, and the log must not use up the reserve.
-    const bool gains_room = log_bytes > options_.reserve_bytes / 8 || is_room_held_by_unread();
+    const bool gains_room = log_bytes > options_.reserve_bytes / 8 || is_space_held_by_unverified();
     if (are_vital(options_) && gains_room && now >= next_look_) {
         next_look_ = now + std::chrono::seconds(1);
         if (affordable() < kCheckpointsKept) return true;
@@ -194,7 +194,8 @@ Task<Result<void>> Checkpoints::make(Result<OutgoingSnapshot> from,
     if (written) written = co_await write(std::move(*from), is_over);
     making_side_ = 0;
     if (!written) co_await remove_unused_copies();
-    if (!written && written.error().code == Code::kNoSpace) co_await read_newest_for_room(is_over);
+    if (!written && written.error().code == Code::kNoSpace)
+        co_await verify_newest_to_free_space(is_over);
     if (std::exchange(is_making_void_, false)) co_await keep(0);
     making_.reset();
     wanted_bytes_ = 0;
@@ -209,7 +210,7 @@ Task<Result<void>> Checkpoints::write(OutgoingSnapshot from, const std::atomic<b
     CO_TRY(co_await world_->disk.sync_dir(""));
     if (!has_room_for(0)) co_return fail(Code::kNoSpace, "the disk is nearly full");
     const std::string unfinished = dir() + "/" + std::string(kUnfinishedName);
-    const Pace pace{is_over, kept_free(), kCheckpointRest};
+    const CheckpointThrottle pace{is_over, kept_free(), kCheckpointRest};
     std::size_t count = kCheckpointsKept;
     std::string cost;
     Result<void> written;
@@ -282,8 +283,8 @@ CopyPlan Checkpoints::plan_copy(const Checkpoint& made, const kv::TableSet& tabl
     return plan;
 }
 
-Task<Result<std::string>> Checkpoints::write_tables(OutgoingSnapshot from, CopyPlan plan, Pace pace,
-                                                    Checkpoint* made) {
+Task<Result<std::string>> Checkpoints::write_tables(OutgoingSnapshot from, CopyPlan plan,
+                                                    CheckpointThrottle pace, Checkpoint* made) {
     making_side_ = plan.side;
     may_have_copies_ = true;
     doubted_sides_.erase(plan.side);
@@ -327,7 +328,7 @@ Task<void> Checkpoints::remove_unused_copies() {
 
 // A checkpoint from an earlier run may lack rows, and must not displace an older, complete one.
 // Copies of tables have all rows, and are read again by plan_copy().
-Task<void> Checkpoints::drop_damaged(Pace pace) {
+Task<void> Checkpoints::drop_damaged(CheckpointThrottle pace) {
     while (!kept_.empty() && !kept_.front().is_verified && !kept_.front().tables) {
         const std::string path = kept_.front().path;
         auto verified = co_await verify_checkpoint(world_, &world_->disk, path, pace);
@@ -338,19 +339,19 @@ Task<void> Checkpoints::drop_damaged(Pace pace) {
     }
 }
 
-bool Checkpoints::is_room_held_by_unread() const {
+bool Checkpoints::is_space_held_by_unverified() const {
     if (kept_.size() < kCheckpointsKept || !are_vital(options_)) return false;
     const Checkpoint& newest = kept_.front();
     return newest.tables && !newest.is_verified && newest.path != unreadable_;
 }
 
 // Without the space of the older one there may never be room for another one.
-Task<void> Checkpoints::read_newest_for_room(const std::atomic<bool>* is_over) {
-    if (!is_room_held_by_unread()) co_return;
+Task<void> Checkpoints::verify_newest_to_free_space(const std::atomic<bool>* is_over) {
+    if (!is_space_held_by_unverified()) co_return;
     const std::string path = kept_.front().path;
-    const Pace pace{is_over, 0, 0};
+    const CheckpointThrottle pace{is_over, 0, 0};
     auto read = co_await verify_checkpoint(world_, &world_->disk, path, pace);
-    if (!is_room_held_by_unread()) co_return;
+    if (!is_space_held_by_unverified()) co_return;
     if (read) {
         kept_.front().is_verified = true;
         co_await make_room();
@@ -381,7 +382,7 @@ std::size_t Checkpoints::affordable() const {
     return are_vital(options_) || space->free_bytes >= options_.reserve_bytes / 4 * 5 ? 1 : 0;
 }
 
-bool Checkpoints::has_to_give_way() const {
+bool Checkpoints::must_free_space() const {
     if (is_log_too_long_) return true;
     if (kept_.empty() && !has_whole_log_) return false;
     // All that stays must be known to be whole.
@@ -391,7 +392,7 @@ bool Checkpoints::has_to_give_way() const {
 }
 
 Task<void> Checkpoints::make_room() {
-    if (is_log_too_long_ || !has_to_give_way()) co_return;
+    if (is_log_too_long_ || !must_free_space()) co_return;
     is_log_too_long_ = true;
     const std::size_t count = affordable();
     if (count == 0) {
@@ -411,7 +412,7 @@ Task<void> Checkpoints::forget() {
     if (had_some) (void)co_await world_->disk.sync_dir(dir());
 }
 
-raft::Tail Checkpoints::needed_behind(raft::Tail flushed) {
+raft::Tail Checkpoints::log_truncation_point(raft::Tail flushed) {
     is_log_too_long_ = false;
     if (has_whole_log_ && kept_.size() < kCheckpointsKept) return {};
     const raft::Tail oldest = !kept_.empty() ? kept_.back().at : making_.value_or(flushed);

@@ -43,7 +43,7 @@ runtime::Task<Result<std::vector<Checkpoint>>> list_checkpoints(runtime::Disk* d
 runtime::Task<void> note_damaged_copies(runtime::Disk* disk, std::string checkpoint);
 
 // Whether the log continues from a checkpoint at the entry `at`.
-runtime::Task<bool> goes_on_from(raft::Log* log, raft::Tail at);
+runtime::Task<bool> log_continues_from(raft::Log* log, raft::Tail at);
 
 inline bool are_vital(const CheckpointOptions& options) {
     return !options.dir.empty() && options.are_vital && options.are_vital();
@@ -85,7 +85,7 @@ class Checkpoints {
 
     // On a disk that is nearly full: whether make_room() has something to delete, or has just done
     // so and the log can be truncated.
-    [[nodiscard]] bool has_to_give_way() const;
+    [[nodiscard]] bool must_free_space() const;
     // Deletes checkpoints, and releases the log kept for them, as far as a nearly full disk needs
     // the space.
     runtime::Task<void> make_room();
@@ -100,7 +100,7 @@ class Checkpoints {
     }
     // Returns the entry up to which the log may be truncated, once the store is durable up to
     // `flushed`.
-    [[nodiscard]] raft::Tail needed_behind(raft::Tail flushed);
+    [[nodiscard]] raft::Tail log_truncation_point(raft::Tail flushed);
 
   private:
     [[nodiscard]] std::size_t affordable() const;  // how many the disk has room for
@@ -111,14 +111,14 @@ class Checkpoints {
     [[nodiscard]] CopyPlan plan_copy(const Checkpoint& made, const kv::TableSet& tables,
                                      std::size_t* count) const;
     // Returns a description of the cost, for people.
-    runtime::Task<Result<std::string>> write_tables(OutgoingSnapshot from, CopyPlan plan, Pace pace,
-                                                    Checkpoint* made);
+    runtime::Task<Result<std::string>> write_tables(OutgoingSnapshot from, CopyPlan plan,
+                                                    CheckpointThrottle pace, Checkpoint* made);
     runtime::Task<void> remove_unused_copies();
-    runtime::Task<void> drop_damaged(Pace pace);
+    runtime::Task<void> drop_damaged(CheckpointThrottle pace);
     // Whether a vital checkpoint could be deleted, if the copies that the newest reuses were
     // verified.
-    [[nodiscard]] bool is_room_held_by_unread() const;
-    runtime::Task<void> read_newest_for_room(const std::atomic<bool>* is_over);
+    [[nodiscard]] bool is_space_held_by_unverified() const;
+    runtime::Task<void> verify_newest_to_free_space(const std::atomic<bool>* is_over);
     [[nodiscard]] std::string dir() const { return std::string(options_.dir); }
 
     runtime::World* world_;

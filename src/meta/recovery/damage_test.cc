@@ -4,7 +4,7 @@
 #include <array>
 #include <vector>
 
-#include "kv/absent_store.h"
+#include "kv/failing_store.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/recovery/sole_voter.h"
 #include "meta/replica/log_anchor.h"
@@ -26,7 +26,7 @@ base::NodeId id_of(std::size_t number) { return as_id<base::NodeId>(node_id(numb
 struct Trio;
 
 // One node: its machine, and what lives in its process.
-struct Peer final : Wire {
+struct Peer final : PeerTransport {
     Trio* trio = nullptr;
     std::size_t number = 0;
     Machine* machine = nullptr;
@@ -36,7 +36,7 @@ struct Peer final : Wire {
     std::optional<Error> error;  // of the last start
 
     void send(proto::RaftMessage message) override;
-    Task<Result<std::string>> ask(base::NodeId to, Ask what, std::string payload,
+    Task<Result<std::string>> ask(base::NodeId to, PeerRequestKind what, std::string payload,
                                   runtime::Time deadline) override;
     [[nodiscard]] bool runs() const { return machine->is_up() && replica != nullptr; }
     [[nodiscard]] std::string store_file() const {
@@ -86,7 +86,7 @@ struct Trio {
         }
         return nullptr;
     }
-    // As cluster::StateKeeper does each second.
+    // As cluster::DivergenceChecker does each second.
     void help() {
         Peer* const head = leader();
         for (Peer& peer : peers) {
@@ -133,13 +133,13 @@ struct Reply {
     std::optional<Result<std::string>> text;
 };
 
-Task<void> serve(Peer* at, base::NodeId from, Ask what, std::string payload,
+Task<void> serve(Peer* at, base::NodeId from, PeerRequestKind what, std::string payload,
                  std::shared_ptr<Reply> reply) {
     reply->text = co_await at->replica->serve(from, what, std::move(payload));
 }
 
 // Who asks looks again and again: the other one may go down meanwhile.
-Task<Result<std::string>> Peer::ask(base::NodeId to, Ask what, std::string payload,
+Task<Result<std::string>> Peer::ask(base::NodeId to, PeerRequestKind what, std::string payload,
                                     runtime::Time deadline) {
     const auto reply = std::make_shared<Reply>();
     for (Peer& peer : trio->peers) {
@@ -662,7 +662,7 @@ Task<void> recover(Peer* peer) {
     runtime::World* const world = &peer->machine->world();
     auto standing = co_await inspect_group(world, "meta", options, &peer->metrics);
     const PastState state{proto::Recovery::STORE, standing.value().last.index, standing->stamp_ms};
-    auto written = co_await write_verdict(world, "meta", state, 0);
+    auto written = co_await write_recovery_decision(world, "meta", state, 0);
     EXPECT_TRUE(written);
 }
 
@@ -772,7 +772,7 @@ TEST(LogAnchor, IsThatOfRowsThatSayWhoVotes) {
     EXPECT_EQ(replica.status(create_bucket("photos", kBucket)), Answer::OK);
     EXPECT_FALSE(*log_anchor_of(*replica.store().snapshot()));  // it was always alone
     // Rows that cannot be read are not taken for rows that are not there.
-    const auto unread = log_anchor_of(*kv::absent_store({Code::kCorrupt, "gone"})->snapshot());
+    const auto unread = log_anchor_of(*kv::failing_store({Code::kCorrupt, "gone"})->snapshot());
     ASSERT_FALSE(unread);
     EXPECT_EQ(unread.error().code, Code::kCorrupt);
 }

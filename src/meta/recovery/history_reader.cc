@@ -9,7 +9,7 @@
 #include "meta/recovery/starting_points.h"
 #include "meta/replica/row_check.h"
 #include "raft/lost_log.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 #include "wal/salvage.h"
 
 namespace hamster::meta {
@@ -89,7 +89,7 @@ class HistoryReader {
         for (std::uint64_t offset = 0;;) {
             CO_TRY(check_may_go_on());
             CO_TRY_ASSIGN(const auto read,
-                          co_await wal::read_patiently(source.get(), offset, chunk));
+                          co_await wal::read_with_retries(source.get(), offset, chunk));
             if (read == 0) co_return Result<void>{};
             std::vector<base::Bytes> pieces{base::Bytes(chunk).first(read)};
             auto written = co_await target->write(offset, std::move(pieces));
@@ -130,7 +130,7 @@ class HistoryReader {
     Task<Result<bool>> apply_log(kv::Store* store) {
         CO_TRY_ASSIGN(const proto::Applied state, applied(*store));
         at_ = {{state.index()}, {state.term()}, state.chain()};
-        Staging staging(*store);
+        WriteBuffer staging(*store);
         wal::VisitRecord visit = [&](std::uint64_t seq, base::Bytes record) -> Result<void> {
             if (!goes_on_()) return fail(Code::kUnavailable, "the node stops");
             if (seq == state.index()) return {};

@@ -158,8 +158,8 @@ Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string di
     co_return end;
 }
 
-Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
-                             base::NodeId self) {
+Task<Result<void>> reset_vote(runtime::Disk* disk, std::string dir, StartingPoint origin,
+                              base::NodeId self) {
     const std::string path = dir + "/vote";
     CO_TRY_ASSIGN(const std::optional<raft::Vote> vote, co_await raft::load_vote(disk, path));
     const raft::Vote next = vote_behind(vote.value_or(raft::Vote{}), origin, self);

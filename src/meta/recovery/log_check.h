@@ -35,8 +35,8 @@ inline bool has_lost_end(const raft::Tail& end, const raft::Tail& known) {
 // Writes the Raft vote for a log that is to begin after `origin`; call it before all else. If
 // others voted at that time, this node does not vote until it has caught up with them, or is made
 // the only voter (sole_voter.h).
-runtime::Task<Result<void>> vote_anew(runtime::Disk* disk, std::string dir, StartingPoint origin,
-                                      base::NodeId self);
+runtime::Task<Result<void>> reset_vote(runtime::Disk* disk, std::string dir, StartingPoint origin,
+                                       base::NodeId self);
 // Resets the log so that its next entry follows `at`. Whatever came after `at`, or cannot be read,
 // is kept as raft::kDamagedLog, until another damaged log replaces it. After an interruption, call
 // it again.

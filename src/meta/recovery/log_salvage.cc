@@ -67,7 +67,7 @@ Task<Result<void>> apply_salvaged(runtime::World* control, std::string dir, Grou
     if (at == origin.at) co_return Result<void>{};
     CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows,
                   co_await kv::open(control, dir + "/" + store, options.store));
-    Staging staging(*rows, options.level);
+    WriteBuffer staging(*rows, options.level);
     auto visit = follow_entries(&at, [&staging](const Entry& entry) -> Result<void> {
         TRY(apply_entry(staging, entry));
         return staging.write_if_large();
@@ -81,8 +81,8 @@ Task<Result<void>> apply_salvaged(runtime::World* control, std::string dir, Grou
     co_return co_await rows->flush();
 }
 
-Task<Result<std::vector<Entry>>> entries_given_up(runtime::Disk* disk, std::string dir,
-                                                  raft::Log* log, raft::Tail applied) {
+Task<Result<std::vector<Entry>>> entries_of_discarded_log(runtime::Disk* disk, std::string dir,
+                                                          raft::Log* log, raft::Tail applied) {
     std::vector<Entry> entries;
     const raft::LogIndex last = log->last_index();
     if (log->vote().rejoin <= log->last_term() || last < applied.index) co_return entries;

@@ -28,8 +28,9 @@ runtime::Task<Result<void>> apply_salvaged(runtime::World* control, std::string 
 // For `hamster recover` on a member that has discarded its log (raft/lost_log.h) and has not caught
 // up: returns the entries after the end of `log` that can be read in the discarded one. `applied`
 // is the store's last entry.
-runtime::Task<Result<std::vector<proto::Entry>>> entries_given_up(runtime::Disk* disk,
-                                                                  std::string dir, raft::Log* log,
-                                                                  raft::Tail applied);
+runtime::Task<Result<std::vector<proto::Entry>>> entries_of_discarded_log(runtime::Disk* disk,
+                                                                          std::string dir,
+                                                                          raft::Log* log,
+                                                                          raft::Tail applied);
 
 }  // namespace hamster::meta

@@ -21,7 +21,7 @@ constexpr std::uint64_t kUnloggedTerms = 1'000'000;
 
 // The last term in what is left of the metadata; 0: that does not show this node to vote alone.
 Task<base::Term> last_lone_term(runtime::World* control, std::string dir, GroupOptions options) {
-    std::vector<StartingPoint> origins = co_await spare_starting_points(control, options);
+    std::vector<StartingPoint> origins = co_await fallback_starting_points(control, options);
     auto store = co_await examine_store(control, dir, options);
     if (store) origins.insert(origins.begin(), std::move(*store));
     base::Term last;

@@ -22,11 +22,11 @@ Task<Result<void>> apply_up_to_anchor(runtime::World* control, std::string store
                                       GroupOptions options, raft::Log* log, base::LogIndex has,
                                       raft::Tail anchor) {
     if (anchor.index <= has) co_return Result<void>{};
-    const bool is_of_this_log = co_await goes_on_from(log, anchor);
+    const bool is_of_this_log = co_await log_continues_from(log, anchor);
     if (!is_of_this_log) co_return Result<void>{};
     CO_TRY_ASSIGN(const std::unique_ptr<kv::Store> rows,
                   co_await kv::open(control, std::move(store), options.store));
-    Staging staging(*rows, options.level);
+    WriteBuffer staging(*rows, options.level);
     auto visit = [&staging](const proto::Entry& entry) -> Result<void> {
         TRY(apply_entry(staging, entry));
         return staging.write_if_large();
@@ -52,7 +52,7 @@ Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
                                       GroupOptions options, base::Metrics* metrics) {
     auto has_log = co_await raft::has_log_files(&control->disk, dir);  // opening would make one
     if (!has_log || !*has_log) co_return has_log;
-    const std::vector<StartingPoint> origins = co_await spare_starting_points(control, options);
+    const std::vector<StartingPoint> origins = co_await fallback_starting_points(control, options);
     const wal::Options wal_options{.file_bytes = options.wal_file_bytes};
     const auto footing = co_await read_log_anchor(&control->disk, dir);
     raft::Tail anchor;
@@ -65,7 +65,7 @@ Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
         CO_TRY(log);
         const bool lacks_end = origin.at.index > (*log)->last_index();
         bool goes_on = (*log)->first_index().value == 1;
-        if (base) goes_on = co_await goes_on_from(log->get(), *base);
+        if (base) goes_on = co_await log_continues_from(log->get(), *base);
         Result<void> made;
         if (goes_on)
             made = co_await make_store_anew(control, dir, options, log->get(), origin, anchor);

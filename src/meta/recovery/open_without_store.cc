@@ -6,7 +6,7 @@
 
 #include "base/advice.h"
 #include "base/log.h"
-#include "kv/absent_store.h"
+#include "kv/failing_store.h"
 #include "meta/replica/group_files.h"
 #include "meta/replica/log_anchor.h"
 
@@ -47,7 +47,7 @@ Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
     CO_TRY_ASSIGN(opened.members, raft::members_from(anchor->members()));
     const bool is_alone = options.self.is_zero() || opened.members.is_lone_voter(options.self);
     if (is_alone) co_return beyond_help(damage, kNobodyElse);
-    opened.store = kv::absent_store(
+    opened.store = kv::failing_store(
         {Code::kUnavailable, "this node's metadata store is damaged: it gets the metadata anew"});
     opened.damage = std::move(damage);
     co_return opened;

@@ -146,7 +146,7 @@ Task<Result<void>> check_sound(runtime::World* control, std::string dir, GroupFi
     co_return read;
 }
 
-struct Mended {
+struct Repaired {
     bool is_done = false;
     std::string what_is_left;  // to be added to what is known of the damage
 };
@@ -165,41 +165,41 @@ void tell_of_mending(const Rescue& rescue, const std::string& dir) {
 }
 
 // An error means that it can be repaired, but not now.
-Task<Result<Mended>> mend(runtime::World* control, std::string dir, GroupOptions options,
-                          base::Metrics* metrics, Error damage) {
+Task<Result<Repaired>> repair(runtime::World* control, std::string dir, GroupOptions options,
+                              base::Metrics* metrics, Error damage) {
     auto vote = co_await raft::load_vote(&control->disk, dir + "/vote");
-    if (!vote || !*vote) co_return Mended{};  // nothing replaces that
+    if (!vote || !*vote) co_return Repaired{};  // nothing replaces that
     auto examined = co_await examine_store(control, dir, options);
-    if (examined && !examined->members.is_lone_voter(options.self)) co_return Mended{};
+    if (examined && !examined->members.is_lone_voter(options.self)) co_return Repaired{};
     std::optional<StartingPoint> store;
     if (examined && examined->kind == StartingPoint::Kind::kStore) store = std::move(*examined);
     auto chosen = co_await choose_starting_point(control, dir, options, std::move(store), metrics);
-    if (!chosen) co_return Mended{false, examined ? ". " + chosen.error().context : ""};
+    if (!chosen) co_return Repaired{false, examined ? ". " + chosen.error().context : ""};
     const StartingPoint& origin = chosen->origin;
     // A part of the log was damaged that nothing needs.
     if (chosen->is_complete && origin.kind == StartingPoint::Kind::kStore && !origin.rows_at) {
-        co_return Mended{true, {}};
+        co_return Repaired{true, {}};
     }
     if (!chosen->is_complete) {
         if (origin.at.index.value == 0 && examined) {
-            co_return Mended{false, ". No earlier state is left"};
+            co_return Repaired{false, ". No earlier state is left"};
         }
-        if (origin.at.index.value == 0) co_return Mended{};
+        if (origin.at.index.value == 0) co_return Repaired{};
         auto alone = co_await check_alone(&control->disk, dir, origin, options.self);
-        if (!alone) co_return Mended{false, ". " + alone.error().context};
-        co_return Mended{
+        if (!alone) co_return Repaired{false, ". " + alone.error().context};
+        co_return Repaired{
             false, fmt::format(". What is left is the metadata as it was at {}",
                                base::iso8601(earlier_by(origin.stamp_ms, origin.date_offset_ms)))};
     }
     const Rescue rescue{damage.context, origin, chosen->is_complete, false};
     CO_TRY(co_await perform_rescue(control, dir, options, metrics, rescue));
     tell_of_mending(rescue, dir);
-    co_return Mended{true, {}};
+    co_return Repaired{true, {}};
 }
 
 // What is known of the store when it is opened again.
-Task<void> note_outcome(runtime::Disk* disk, std::string dir, bool is_mended, Error damage) {
-    if (is_mended) {
+Task<void> note_outcome(runtime::Disk* disk, std::string dir, bool is_repaired, Error damage) {
+    if (is_repaired) {
         auto removed = co_await disk->remove(dir + std::string(kSuspectFile));
         (void)removed;  // else the next start reads the store again
         co_return;
@@ -237,7 +237,7 @@ Task<Result<GroupFiles>> open_or_rebuild_files(runtime::World* control, std::str
     }
     if (!damage) damage = opened.error();
     if (damage->code != Code::kCorrupt && damage->code != Code::kIo) co_return opened;
-    CO_TRY_ASSIGN(const Mended mended, co_await mend(control, dir, options, metrics, *damage));
+    CO_TRY_ASSIGN(const Repaired mended, co_await repair(control, dir, options, metrics, *damage));
     if (!mended.is_done && !is_usable) {
         if (mended.what_is_left.empty()) co_return opened;
         co_return base::fail_with_advice(damage->code, Reason::kMetadataDamaged,

@@ -2,7 +2,7 @@
 // nothing that was acknowledged is lost, wherever the power goes as well.
 #include <algorithm>
 
-#include "meta/testing/mend_scene.h"
+#include "meta/testing/repair_scene.h"
 #include "raft/vote.h"
 
 namespace hamster::meta::mend_test {

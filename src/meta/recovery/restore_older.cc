@@ -12,7 +12,7 @@
 #include "meta/recovery/lost_store.h"
 #include "meta/replica/log_anchor.h"
 #include "meta/replica/store_dirs.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::meta {
 
@@ -84,7 +84,7 @@ Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::st
                                                 GroupOptions options,
                                                 std::optional<StartingPoint> store,
                                                 base::Metrics* metrics) {
-    std::vector<StartingPoint> origins = co_await spare_starting_points(control, options);
+    std::vector<StartingPoint> origins = co_await fallback_starting_points(control, options);
     if (store) origins.insert(origins.begin(), std::move(*store));  // nothing has to be made of it
     const auto is_older = [](const raft::Tail& a, const raft::Tail& b) { return is_newer(b, a); };
     ChosenStart choice;
@@ -182,7 +182,7 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
     if (!rescue.is_complete) {  // first, so that no start removes a shard
         auto task = options.level < kRecordsRecoveriesFrom
                         ? note_rescue(disk, dir, origin.stamp_ms)
-                        : write_verdict(control, dir, state_of(rescue), rescue.newest_ms);
+                        : write_recovery_decision(control, dir, state_of(rescue), rescue.newest_ms);
         CO_TRY(co_await std::move(task));
     }
     StoreDir place;
@@ -194,7 +194,7 @@ Task<Result<void>> perform_rescue(runtime::World* control, std::string dir, Grou
     CO_TRY(co_await apply_salvaged(control, dir, options, origin, place.store));
     const bool keeps_log = rescue.is_complete && !origin.rows_at;
     if (!keeps_log) {
-        CO_TRY(co_await vote_anew(disk, dir, origin, options.self));
+        CO_TRY(co_await reset_vote(disk, dir, origin, options.self));
         place.is_installed = true;  // there is no way back: finish_interrupted_rescue()
     }
     auto used = co_await use_store(disk, dir, std::move(place));
@@ -211,7 +211,7 @@ Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::strin
     auto store = co_await examine_store(control, dir, options);
     // Otherwise other nodes have the metadata, or it came from them, and the normal start handles
     // it.
-    auto verdict = co_await read_verdict(&control->disk, dir);
+    auto verdict = co_await read_recovery_decision(&control->disk, dir);
     const bool is_rescue = store && store->kind == StartingPoint::Kind::kStore &&
                            (store->members.is_lone_voter(options.self) || (verdict && *verdict));
     if (!is_rescue) co_return Result<void>{};
@@ -220,8 +220,8 @@ Task<Result<void>> finish_interrupted_rescue(runtime::World* control, std::strin
 }
 
 Task<Result<std::optional<std::uint64_t>>> rescued_to(runtime::Disk* disk, std::string dir) {
-    auto text =
-        co_await wal::read_file_patiently(disk, dir + std::string(kRescuedFile), kMaxRescuedBytes);
+    auto text = co_await wal::read_file_with_retries(disk, dir + std::string(kRescuedFile),
+                                                     kMaxRescuedBytes);
     if (!text && text.error().code == Code::kNotFound) co_return std::nullopt;
     if (!text && text.error().code == Code::kCorrupt) text = "";
     CO_TRY(text);

@@ -38,7 +38,7 @@ struct Rescue {
     StartingPoint origin;         // what is left
     bool is_complete = false;     // the log has all that followed: nothing is lost
     bool knows_voters = false;    // who votes now
-    std::uint64_t newest_ms = 0;  // as of write_verdict()
+    std::uint64_t newest_ms = 0;  // as of write_recovery_decision()
 };
 PastState state_of(const Rescue& rescue);
 

@@ -1,6 +1,6 @@
 // A node alone that has lost some of its metadata goes on with what is left, or with a backup.
 #include "meta/replica/log_anchor.h"
-#include "meta/testing/mend_scene.h"
+#include "meta/testing/repair_scene.h"
 #include "raft/vote.h"
 
 namespace hamster::meta::mend_test {

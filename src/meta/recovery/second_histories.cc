@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {
@@ -20,7 +20,7 @@ Result<std::vector<proto::SecondHistory>> second_histories(const View& view) {
     return found;
 }
 
-Answered apply_note_histories(Txn& txn, const proto::NoteHistories& command) {
+CommandResult apply_note_histories(Txn& txn, const proto::NoteHistories& command) {
     const auto node = NodeId::from_bytes(command.node_id());
     const auto is_too_long = [](const proto::SecondHistory& one) {
         return one.ByteSizeLong() > kMaxNotedHistoryBytes;

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/advice.h"
-#include "base/summed.h"
+#include "base/file_checksum.h"
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoint_file.h"
 #include "meta/recovery/log_salvage.h"
@@ -13,7 +13,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/tables/table_copies.h"
 #include "meta/view/view.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::meta {
 
@@ -83,12 +83,12 @@ Task<Result<std::vector<Entry>>> read_given_up(runtime::Disk* disk, std::string 
                                                GroupFiles* files) {
     if (files->place.is_installed) co_return std::vector<Entry>{};
     const raft::Tail applied{{files->state.index()}, {files->state.term()}, files->state.chain()};
-    co_return co_await entries_given_up(disk, std::move(dir), files->log.get(), applied);
+    co_return co_await entries_of_discarded_log(disk, std::move(dir), files->log.get(), applied);
 }
 
 // It is committed by this node alone.
-Task<Result<void>> append_verdict(runtime::Disk* disk, std::string dir, GroupFiles* files,
-                                  base::NodeId self, proto::Recovery recovery) {
+Task<Result<void>> append_recovery_decision(runtime::Disk* disk, std::string dir, GroupFiles* files,
+                                            base::NodeId self, proto::Recovery recovery) {
     CO_TRY_ASSIGN(auto more, co_await read_given_up(disk, std::move(dir), files));
     std::erase_if(
         more, [&recovery](const Entry& entry) { return entry.index() > recovery.state_index(); });
@@ -178,8 +178,8 @@ Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path
     co_return nodes;
 }
 
-Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastState state,
-                                 std::uint64_t newest_ms) {
+Task<Result<void>> write_recovery_decision(runtime::World* control, std::string dir,
+                                           PastState state, std::uint64_t newest_ms) {
     CO_TRY(co_await note_rescue(&control->disk, dir, state.stamp_ms));
     proto::Recovery recovery;
     recovery.set_id(control->random.next());
@@ -189,32 +189,34 @@ Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastS
     recovery.set_state_index(state.index.value);
     recovery.set_source(state.source);
     auto written = co_await runtime::write_file(&control->disk, dir + std::string(kVerdictFile),
-                                                base::with_sum(recovery.SerializeAsString()));
+                                                base::with_checksum(recovery.SerializeAsString()));
     co_return written;
 }
 
-Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk, std::string dir) {
+Task<Result<std::optional<proto::Recovery>>> read_recovery_decision(runtime::Disk* disk,
+                                                                    std::string dir) {
     const std::string path = dir + std::string(kVerdictFile);
-    auto text = co_await wal::read_file_patiently(disk, path, kMaxVerdictBytes);
+    auto text = co_await wal::read_file_with_retries(disk, path, kMaxVerdictBytes);
     if (!text && text.error().code == Code::kNotFound) co_return std::nullopt;
     if (!text && text.error().code == Code::kCorrupt) text = "";
     CO_TRY(text);
-    const auto content = base::without_sum(*text);
+    const auto content = base::verify_and_strip_checksum(*text);
     proto::Recovery recovery;
     if (content && recovery.ParseFromString(*content)) co_return std::optional(recovery);
     co_return base::fail_with_advice(Code::kCorrupt, Reason::kRecoveryInterrupted,
                                      path + " is damaged");
 }
 
-Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir,
-                                        GroupOptions options, base::Metrics* metrics,
-                                        GroupFiles files) {
-    auto verdict = co_await read_verdict(&control->disk, dir);
+Task<Result<GroupFiles>> append_recovery_decision(runtime::World* control, std::string dir,
+                                                  GroupOptions options, base::Metrics* metrics,
+                                                  GroupFiles files) {
+    auto verdict = co_await read_recovery_decision(&control->disk, dir);
     if (verdict && !*verdict) co_return files;
     const base::NodeId self = options.self.is_zero() ? files.log->vote().voted_for : options.self;
     Result<void> appended;
     if (verdict) {
-        appended = co_await append_verdict(&control->disk, dir, &files, self, std::move(**verdict));
+        appended = co_await append_recovery_decision(&control->disk, dir, &files, self,
+                                                     std::move(**verdict));
     } else {
         appended = std::unexpected(verdict.error());
     }
@@ -225,7 +227,7 @@ Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir
     co_return opened;
 }
 
-Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir) {
+Task<Result<void>> remove_recovery_decision(runtime::Disk* disk, std::string dir) {
     CO_TRY(co_await disk->remove(dir + std::string(kVerdictFile)));
     auto synced = co_await disk->sync_dir(dir);
     co_return synced;

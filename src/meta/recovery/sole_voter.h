@@ -47,18 +47,19 @@ struct PastState {
 // Records the decision durably. From its next start on, this replica is the only voter, and shards
 // that `state` does not know are kept. `newest_ms` is the latest cluster time that any node is
 // known to have seen.
-runtime::Task<Result<void>> write_verdict(runtime::World* control, std::string dir, PastState state,
-                                          std::uint64_t newest_ms);
+runtime::Task<Result<void>> write_recovery_decision(runtime::World* control, std::string dir,
+                                                    PastState state, std::uint64_t newest_ms);
 // nullopt: there is none.
-runtime::Task<Result<std::optional<proto::Recovery>>> read_verdict(runtime::Disk* disk,
-                                                                   std::string dir);
+runtime::Task<Result<std::optional<proto::Recovery>>> read_recovery_decision(runtime::Disk* disk,
+                                                                             std::string dir);
 // Appends the recorded decision to the log, if there is one. For open_group(), before the log is
 // used.
-runtime::Task<Result<GroupFiles>> append_verdict(runtime::World* control, std::string dir,
-                                                 GroupOptions options, base::Metrics* metrics,
-                                                 GroupFiles files);
+runtime::Task<Result<GroupFiles>> append_recovery_decision(runtime::World* control, std::string dir,
+                                                           GroupOptions options,
+                                                           base::Metrics* metrics,
+                                                           GroupFiles files);
 // Removes the file. Call it once the decision is applied, and before any message of another node is
 // received.
-runtime::Task<Result<void>> forget_verdict(runtime::Disk* disk, std::string dir);
+runtime::Task<Result<void>> remove_recovery_decision(runtime::Disk* disk, std::string dir);
 
 }  // namespace hamster::meta

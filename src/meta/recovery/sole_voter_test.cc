@@ -107,13 +107,13 @@ Task<void> inspect(Scene* scene) {
 Task<void> decide(Scene* scene) {
     const PastState state{proto::Recovery::STORE, scene->standing.last.index,
                           scene->standing.stamp_ms};
-    auto done = co_await write_verdict(scene->world, "meta", state, 0);
+    auto done = co_await write_recovery_decision(scene->world, "meta", state, 0);
     EXPECT_TRUE(done) << done.error().context;
 }
 
 // As the operator and the next start do it.
 Task<void> recover(Scene* scene) {
-    auto verdict = co_await read_verdict(&scene->world->disk, "meta");
+    auto verdict = co_await read_recovery_decision(&scene->world->disk, "meta");
     EXPECT_TRUE(verdict);
     if (!verdict.value_or(std::nullopt)) co_await decide(scene);
     co_await open(scene, nullptr);

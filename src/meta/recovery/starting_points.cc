@@ -130,8 +130,8 @@ Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control, runtime:
     co_return origin;
 }
 
-Task<std::vector<StartingPoint>> spare_starting_points(runtime::World* control,
-                                                       GroupOptions options) {
+Task<std::vector<StartingPoint>> fallback_starting_points(runtime::World* control,
+                                                          GroupOptions options) {
     std::vector<StartingPoint> origins;
     auto found = co_await list_checkpoints(&control->disk, std::string(options.checkpoints.dir));
     if (!found) LOG_WARN("meta", "the checkpoints: {}", found.error().context);

@@ -47,8 +47,8 @@ runtime::Task<Result<StartingPoint>> examine_store(runtime::World* control, std:
 runtime::Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control,
                                                         runtime::Disk* disk, std::string path);
 // The good checkpoints of this node, the newest first, and kNothing last.
-runtime::Task<std::vector<StartingPoint>> spare_starting_points(runtime::World* control,
-                                                                GroupOptions options);
+runtime::Task<std::vector<StartingPoint>> fallback_starting_points(runtime::World* control,
+                                                                   GroupOptions options);
 
 // Builds a store from a checkpoint, or an empty one, beside the one in use, and returns its name.
 // Nothing is left of it after an error, nor of earlier attempts.

@@ -2,7 +2,7 @@
 // newer than the store.
 #include "base/hash.h"
 #include "kv/scan_faults.h"
-#include "meta/testing/mend_scene.h"
+#include "meta/testing/repair_scene.h"
 
 namespace hamster::meta::mend_test {
 namespace {
@@ -109,7 +109,7 @@ Task<void> work_on_log(Scene* scene, std::uint64_t from, std::uint64_t index,
     auto log = co_await raft::Log::open(scene->world, "meta", options, &scene->metrics);
     EXPECT_TRUE(log);
     if (!log) co_return;
-    *bytes = (*log)->bytes_behind({index});
+    *bytes = (*log)->bytes_after({index});
     if (from > 0) {
         std::vector<proto::Entry> none;
         auto cut = co_await (*log)->write(raft::LogIndex{from}, &none);

@@ -66,7 +66,7 @@ Applier::Applier(ReplicaContext* context, Parts parts, base::Metrics* metrics)
       parts_(parts),
       commits_(metrics->counter("hamster_meta_commits_total", "Commands committed.")) {}
 
-Result<void> Applier::recall_state() {
+Result<void> Applier::load_state() {
     TRY_ASSIGN(const proto::Applied state, applied(*parts_.store->get()));
     parts_.clock->note_applied(state);
     contradictions_ = state.contradictions();
@@ -74,7 +74,7 @@ Result<void> Applier::recall_state() {
     return parts_.sums->begin(false);
 }
 
-Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
+Result<Answer> Applier::apply_entry(WriteBuffer& staging, const Entry& entry) {
     if (entry.kind() == Entry::CONFIGURATION) {
         is_changed_ = true;
         // Flush soon: whether a damaged log may be discarded depends on who else votes.
@@ -87,8 +87,8 @@ Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
         is_master_key_changed_ |= command.has_put_master_key();
         const bool forgets = is_replayed && base::planted(base::Bug::kDeleteForgotten);
         if (forgets && command.has_delete_object()) command.mutable_drop_garbage();
-        const bool differs =
-            base::planted(base::Bug::kReplicaDiffers) && makes_other_rows(context_->options.self);
+        const bool differs = base::planted(base::Bug::kReplicaDiffers) &&
+                             is_planted_to_diverge(context_->options.self);
         if (differs && command.has_put_object()) {
             command.mutable_put_object()->mutable_version()->set_owner(std::string(kOtherOwner));
         }
@@ -101,10 +101,10 @@ Result<Answer> Applier::apply_entry(Staging& staging, const Entry& entry) {
 
 // The first of the prefetched entries has been tried on these very rows. It is allowed to block, so
 // that apply makes progress however small the caches are.
-std::optional<Result<Answer>> Applier::apply_if_warm(Staging& staging, const Entry& entry) {
+std::optional<Result<Answer>> Applier::apply_if_warm(WriteBuffer& staging, const Entry& entry) {
     if (entry.index() == read_from_ || !context_->gate.is_open())
         return apply_entry(staging, entry);
-    const kv::WarmOnly attempt;
+    const kv::NonBlockingReads attempt;
     auto answer = apply_entry(staging, entry);
     if (!attempt.was_cold()) return answer;
     HAMSTER_ASSERT(!answer, entry.index());  // Txn::commit() has refused
@@ -117,14 +117,14 @@ Result<std::size_t> Applier::apply(const std::vector<Entry>& entries,
     HAMSTER_ASSERT(entries.size() == wanted.size());
     const std::shared_ptr<kv::Store> store = parts_.store->get();
     if (context_->gate.is_open() && store->is_behind()) {
-        pause_for(await_room());
+        pause_for(await_capacity());
         return 0;
     }
     if (waits_since_) {  // it is asked often: first with nothing
         if (auto tried = store->write(*store->batch()); !tried)
             return wait_or_fail(tried.error(), entries);
     }
-    Staging staging(*store, context_->options.level, &census_);
+    WriteBuffer staging(*store, context_->options.level, &census_);
     std::size_t i = 0;
     for (; i < entries.size(); ++i) {
         if (entries[i].index() <= written_to_) {
@@ -156,7 +156,7 @@ void Applier::note_written(const kv::Store& store, std::span<const Entry> entrie
     commits_.add(entries.size());
     auto state = applied(store);
     if (state) parts_.clock->note_applied(*state);
-    if (state && state->contradictions() != contradictions_) tell_contradictions();
+    if (state && state->contradictions() != contradictions_) log_contradictions();
     parts_.flusher->maybe_flush();
     if (state) checkpoint_or_flush(state->stamp_ms());
     if (std::exchange(is_changed_, false)) note_members();
@@ -175,7 +175,7 @@ runtime::Task<void> Applier::resume_after(runtime::Task<void> wait) {
     context_->driver->resume_apply();
 }
 
-runtime::Task<void> Applier::await_room() {
+runtime::Task<void> Applier::await_capacity() {
     do {
         co_await context_->control->clock.sleep(kAskForRoomEvery);
     } while (!context_->is_closing && parts_.store->get()->is_behind());
@@ -232,7 +232,7 @@ Answer Applier::take_answer(raft::LogIndex index) {
     return std::move(answer.mapped());
 }
 
-void Applier::note_new_rows() {
+void Applier::on_store_replaced() {
     written_to_ = 0;
     waits_since_.reset();
     census_.reset();
@@ -248,7 +248,7 @@ void Applier::note_members() {
 }
 
 // `hamster status` shows an alarm as well. An inconsistency that is met repeatedly is logged once.
-void Applier::tell_contradictions() {
+void Applier::log_contradictions() {
     const auto met = View(parts_.store->snapshot()).contradictions();
     if (!met) return;
     contradictions_ = met->count;
@@ -258,7 +258,7 @@ void Applier::tell_contradictions() {
 }
 
 // The store is valid up to the previous entry, and stays so for a newer release that can continue.
-void Applier::stop_before(const Error& error, Staging& staging) {
+void Applier::stop_before(const Error& error, WriteBuffer& staging) {
     LOG_ERROR("meta", "{}", error.context);
     if (auto written = staging.write(); !written) parts_.damage->fail_store(written.error());
 }

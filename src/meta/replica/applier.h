@@ -21,7 +21,7 @@
 #include "meta/counts/blob_census.h"
 #include "meta/replica/flusher.h"
 #include "meta/replica/replica_clock.h"
-#include "meta/replica/sum_audit.h"
+#include "meta/replica/state_checksums.h"
 
 namespace hamster::meta {
 
@@ -31,14 +31,14 @@ class Applier {
         ActiveStore* store;
         ReplicaClock* clock;
         DamageHandler* damage;
-        SumAudit* sums;
+        StateChecksums* sums;
         Checkpointer* checkpointer;
         Flusher* flusher;
     };
     Applier(ReplicaContext* context, Parts parts, base::Metrics* metrics);
 
     // At the start: loads the state that is recorded in the store.
-    Result<void> recall_state();
+    Result<void> load_state();
     // As raft::StateMachine's.
     Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
                               const std::vector<bool>& wanted);
@@ -56,22 +56,23 @@ class Applier {
     // To be called when the members or the format level may have changed.
     void note_members();
     // A snapshot has replaced the rows: any user, key or master key may have changed.
-    void note_new_rows();
+    void on_store_replaced();
 
   private:
-    Result<proto::Answer> apply_entry(Staging& staging, const proto::Entry& entry);
+    Result<proto::Answer> apply_entry(WriteBuffer& staging, const proto::Entry& entry);
     // nullopt: it needs cold rows, and nothing of it is staged.
-    std::optional<Result<proto::Answer>> apply_if_warm(Staging& staging, const proto::Entry& entry);
+    std::optional<Result<proto::Answer>> apply_if_warm(WriteBuffer& staging,
+                                                       const proto::Entry& entry);
     void note_written(const kv::Store& store, std::span<const proto::Entry> entries);
     void pause_for(runtime::Task<void> wait);
     runtime::Task<void> resume_after(runtime::Task<void> wait);
-    runtime::Task<void> await_room();
+    runtime::Task<void> await_capacity();
     runtime::Task<void> read_ahead(std::span<const proto::Entry> entries);
     std::unexpected<Error> wait_or_fail(Error error, const std::vector<proto::Entry>& entries);
     void note_applied(const proto::Entry& entry);
     void checkpoint_or_flush(std::uint64_t stamp_ms);
-    void tell_contradictions();
-    void stop_before(const Error& error, Staging& staging);
+    void log_contradictions();
+    void stop_before(const Error& error, WriteBuffer& staging);
 
     ReplicaContext* context_;
     Parts parts_;

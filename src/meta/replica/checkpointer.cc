@@ -54,12 +54,12 @@ Task<std::vector<std::string>> Checkpointer::find_damaged(const std::atomic<bool
     co_return co_await checkpoints_->find_damaged(is_over);
 }
 
-Task<void> Checkpointer::note_new_rows() {
+Task<void> Checkpointer::on_store_replaced() {
     if (checkpoints_) co_await checkpoints_->forget();
 }
 
 bool Checkpointer::needs_flush() const {
-    return may_checkpoint() && checkpoints_->has_to_give_way();
+    return may_checkpoint() && checkpoints_->must_free_space();
 }
 
 void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
@@ -69,7 +69,7 @@ void Checkpointer::maybe_checkpoint(std::uint64_t stamp_ms) {
     // During the replay at a start, a checkpoint would delay clients and be outdated at once.
     const bool is_replaying = parts_.store->last_applied().index.value < context_->replayed_to;
     const std::uint64_t log_bytes =
-        is_replaying ? 0 : driver.log().bytes_behind(checkpoints_->newest());
+        is_replaying ? 0 : driver.log().bytes_after(checkpoints_->newest());
     if (!checkpoints_->is_due(stamp_ms, log_bytes, metadata_bytes)) return;
     auto taken = take_snapshot(parts_.store->snapshot(), raft::to_proto(driver.core().members()));
     // An older release did not record the term and log hash in the store. The next entry will.
@@ -83,7 +83,7 @@ Task<void> Checkpointer::checkpoint(Result<OutgoingSnapshot> from, std::shared_p
                                     std::string dir) {
     runtime::World* const world = context_->control;
     // A flush that finds no space would hold up writes.
-    if (goes_as_tables(&world->disk, dir, *store, context_->options) &&
+    if (is_copied_as_tables(&world->disk, dir, *store, context_->options) &&
         checkpoints_->has_room_for(0)) {
         const raft::LogIndex least = from->at.index;
         from = co_await take_tables(world, store, dir, from->members);
@@ -109,7 +109,7 @@ Task<std::optional<raft::Tail>> Checkpointer::log_to_keep(raft::Tail flushed) {
         co_return std::nullopt;
     }
     co_await checkpoints_->make_room();
-    co_return checkpoints_->needed_behind(flushed);
+    co_return checkpoints_->log_truncation_point(flushed);
 }
 
 Task<void> Checkpointer::make_room() {
@@ -130,7 +130,8 @@ Task<Result<CheckpointInfo>> Checkpointer::write_backup(std::string path) {
     CO_TRY_ASSIGN(OutgoingSnapshot taken, take_snapshot(std::move(rows), members));
     const CheckpointInfo info{taken.at, taken.members, taken.stamp_ms, nullptr,
                               taken.date_offset_ms};
-    const Pace pace{&context_->is_closing, context_->options.checkpoints.reserve_bytes, 0};
+    const CheckpointThrottle pace{&context_->is_closing,
+                                  context_->options.checkpoints.reserve_bytes, 0};
     auto written =
         co_await write_checkpoint(context_->control, std::move(path), std::move(taken), pace);
     if (!written && parts_.store->get()->is_damaged()) {

@@ -9,8 +9,8 @@
 #include <string>
 
 #include "meta/recovery/checkpoints.h"
-#include "meta/replica/confirmed_reader.h"
 #include "meta/replica/damage_handler.h"
+#include "meta/replica/linearizable_reader.h"
 
 namespace hamster::meta {
 
@@ -20,7 +20,7 @@ class Checkpointer {
         const StoreState* state;
         const ActiveStore* store;
         DamageHandler* damage;
-        ConfirmedReader* reader;
+        LinearizableReader* reader;
     };
     Checkpointer(ReplicaContext* context, Parts parts);
 
@@ -41,7 +41,7 @@ class Checkpointer {
     // Deletes checkpoints as far as a nearly full disk needs the space.
     runtime::Task<void> make_room();
     // To be called when a snapshot replaces the store.
-    runtime::Task<void> note_new_rows();
+    runtime::Task<void> on_store_replaced();
     // These three as Replica's.
     void replace_checkpoint(const std::string& path, std::uint64_t stamp_ms);
     bool can_rebuild_store(std::uint64_t stamp_ms);

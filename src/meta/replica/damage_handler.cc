@@ -27,7 +27,7 @@ constexpr runtime::Micros kHeardAllAfter = std::chrono::seconds(3);
 // Each leadership transfer delays writes.
 constexpr jobs::Backoff kHandOverAgain{kHeardAllAfter, std::chrono::minutes(10)};
 
-void tell_of_damage(const Error& damage) {
+void log_damage(const Error& damage) {
     LOG_ERROR("meta",
               "{}. The metadata store of this node is damaged: it answers nobody until it has got "
               "the metadata of the others. Its log, its vote and its shards are kept. Check the "
@@ -39,9 +39,9 @@ void tell_of_damage(const Error& damage) {
 
 // ---- doubt ----------------------------------------------------------------------------------
 
-void DamageHandler::begin_without_rows(const Error& damage) {
+void DamageHandler::begin_without_store(const Error& damage) {
     state_->lose_rows();
-    tell_of_damage(damage);
+    log_damage(damage);
 }
 
 void DamageHandler::doubt(raft::LogIndex index) {
@@ -63,7 +63,7 @@ std::string_view DamageHandler::reason_for_doubt() const {
 void DamageHandler::begin_doubt(Doubt cause) {
     state_->begin_doubt(cause);
     context_->is_alone = false;
-    context_->driver->distrust_state();
+    context_->driver->mark_state_damaged();
     sender_->drop_all();
     context_->spawn("meta doubt", write_doubt_file(cause));
 }
@@ -97,7 +97,7 @@ Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir,
     co_return co_await control->disk.remove(path);
 }
 
-Task<void> DamageHandler::recall_doubt() {
+Task<void> DamageHandler::load_doubt_file() {
     auto noted = co_await runtime::read_file(
         &context_->control->disk, context_->dir + std::string(kDoubtFile), kDamageMark.size());
     state_->begin_doubt(noted && *noted == kDamageMark ? Doubt::kStoreDamaged : Doubt::kRowsDiffer);
@@ -121,7 +121,7 @@ Task<Result<void>> DamageHandler::remove_doubt_file() {
 
 void DamageHandler::fail_store(const Error& error) {
     state_->fail();
-    if (gives_up_store(error)) return;
+    if (abandons_damaged_store(error)) return;
     LOG_ERROR("meta", "no more writes until the next start: {}", error.context);
     suspect_store(error);
 }
@@ -131,22 +131,22 @@ void DamageHandler::fail_flush(const Error& error) {
     suspect_store(error);
 }
 
-bool DamageHandler::gives_up_store(const Error& error) {
+bool DamageHandler::abandons_damaged_store(const Error& error) {
     if (!store_->get()->is_damaged() || !context_->gate.is_open() || !context_->others_vote()) {
         return false;
     }
     if (state_->is_in_doubt()) return true;
-    tell_of_damage(error);
+    log_damage(error);
     begin_doubt(Doubt::kStoreDamaged);
     return true;
 }
 
-bool DamageHandler::awaits_whole_rows() const {
+bool DamageHandler::awaits_snapshot() const {
     return !state_->is_in_doubt() && store_->get()->is_damaged() && context_->others_vote();
 }
 
 // If all voters need a snapshot, there is no successor, and this node stays the leader.
-void DamageHandler::review_lead() {
+void DamageHandler::transfer_leadership_if_damaged() {
     const raft::Core& core = context_->driver->core();
     if (core.role() != raft::Role::kLeader) return;
     const runtime::Time now = context_->now();
@@ -155,14 +155,15 @@ void DamageHandler::review_lead() {
     }
     if (now < next_review_) return;
     next_review_ = now + kReviewEvery;
-    if (!awaits_whole_rows()) {
+    if (!awaits_snapshot()) {
         hand_overs_ = 0;
         return;
     }
-    const base::NodeId heir = context_->driver->hand_over(sender_->nodes_in_doubt());
-    if (heir.is_zero()) return;
+    const base::NodeId successor = context_->driver->hand_over(sender_->nodes_in_doubt());
+    if (successor.is_zero()) return;
     next_review_ = now + kHandOverAgain.after(++hand_overs_);
-    LOG_WARN("meta", "the metadata store of this node is damaged: node {} is to lead", heir.hex());
+    LOG_WARN("meta", "the metadata store of this node is damaged: node {} is to lead",
+             successor.hex());
 }
 
 // Damage from the disk may show only when the whole store is read. The next start does that.

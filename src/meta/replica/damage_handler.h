@@ -22,9 +22,9 @@ class DamageHandler {
 
     // At the start: the store is an empty placeholder for one that could not be opened because of
     // `damage`.
-    void begin_without_rows(const Error& damage);
+    void begin_without_store(const Error& damage);
     // At the start: restores the doubt with which the last run ended.
-    runtime::Task<void> recall_doubt();
+    runtime::Task<void> load_doubt_file();
     // At the start: ends the doubt without a snapshot, because no other node votes any more.
     runtime::Task<Result<void>> give_up_doubt();
     runtime::Task<Result<void>> remove_doubt_file();
@@ -39,13 +39,13 @@ class DamageHandler {
     void fail_flush(const Error& error);
     // Puts the replica in doubt if its store is damaged. Returns false if it is not damaged, or no
     // other node votes.
-    bool gives_up_store(const Error& error);
+    bool abandons_damaged_store(const Error& error);
     // Whether a read has met damage, and the replica serves the other rows until it has received a
     // complete snapshot.
-    [[nodiscard]] bool awaits_whole_rows() const;
+    [[nodiscard]] bool awaits_snapshot() const;
     // Called often. A leader that needs a snapshot itself transfers the leadership, since only a
     // leader sends snapshots.
-    void review_lead();
+    void transfer_leadership_if_damaged();
 
     // If `error` may come from the disk, makes the next start verify the whole store.
     void suspect_store(const Error& error);

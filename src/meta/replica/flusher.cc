@@ -14,7 +14,7 @@ namespace {
 
 // A store that could not be flushed takes no more writes. On a disk that has just become full, the
 // node's reserve frees space within a moment.
-Task<void> wait_for_room(runtime::World* control) {
+Task<void> wait_for_space(runtime::World* control) {
     constexpr std::uint64_t kRoomBytes = 1U << 20U;
     constexpr int kLooks = 20;
     for (int i = 0; i < kLooks; ++i) {
@@ -52,7 +52,7 @@ Task<void> Flusher::flush() {
     HAMSTER_ASSERT(flushing_);
     raft::Driver& driver = *context_->driver;
     co_await runtime::yield();  // the driver takes note of what was applied first
-    if (context_->options.make_room) co_await wait_for_room(context_->control);
+    if (context_->options.make_room) co_await wait_for_space(context_->control);
     const raft::Tail flushed = parts_.store->last_applied();
     const std::shared_ptr<kv::Store> store = parts_.store->get();
     unflushed_bytes_ = 0;
@@ -61,7 +61,7 @@ Task<void> Flusher::flush() {
     if (done) done = co_await parts_.store->anchor_log();
     const bool is_failed = !done && done.error().code != Code::kNoSpace;
     if (is_failed &&
-        (store != parts_.store->get() || parts_.damage->gives_up_store(done.error()))) {
+        (store != parts_.store->get() || parts_.damage->abandons_damaged_store(done.error()))) {
         flushing_ = false;  // another store has taken its place, or will
         co_return;
     }

@@ -8,7 +8,7 @@
 #include "base/hash.h"
 #include "base/log.h"
 #include "meta/schema/keyspace.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::meta {
 
@@ -51,7 +51,7 @@ Result<std::optional<Footing>> log_anchor_of(const kv::Snapshot& rows) {
 
 Task<std::optional<Footing>> read_log_anchor(runtime::Disk* disk, std::string dir) {
     const std::string path = dir + std::string(kAnchorFile);
-    auto content = co_await wal::read_file_patiently(disk, path, kMaxAnchorBytes);
+    auto content = co_await wal::read_file_with_retries(disk, path, kMaxAnchorBytes);
     if (!content && content.error().code == Code::kNotFound) co_return std::nullopt;
     std::optional<Footing> anchor;
     if (content) anchor = parse_anchor(*content);

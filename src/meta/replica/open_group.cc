@@ -260,7 +260,9 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
         const bool has_room = co_await options.make_room();
         if (has_room) files = co_await open_or_rebuild_files(control, dir, options, metrics);
     }
-    if (files) files = co_await append_verdict(control, dir, options, metrics, std::move(*files));
+    if (files)
+        files =
+            co_await append_recovery_decision(control, dir, options, metrics, std::move(*files));
     CO_TRY_ASSIGN(GroupFiles opened, files);
     raft::Log* const log = opened.log.get();
     const bool is_empty = log->last_index().value == 0;
@@ -296,7 +298,7 @@ Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::
     auto group = std::make_unique<ReplicaImpl>(control, dir, options, metrics, opened.place,
                                                std::move(opened.store));
     applied.is_distrusted = *in_doubt || opened.damage.has_value();
-    if (opened.damage) group->do_without_rows(*opened.damage, opened.state.stamp_ms());
+    if (opened.damage) group->start_without_store(*opened.damage, opened.state.stamp_ms());
     auto started = co_await start(group.get(), std::move(opened.log), std::move(applied), found,
                                   options, metrics);
     if (!started) {

@@ -29,7 +29,7 @@ class Proposal {
 
     // The bytes to forward to the leader, if that is another node.
     [[nodiscard]] std::string unstamped() const;
-    // The bytes for the log. `steady_ms` is lock time (schema/steady_time.h), or 0 if the cluster
+    // The bytes for the log. `steady_ms` is lock time (schema/lock_clock.h), or 0 if the cluster
     // does not keep it. `copy` and `clocks_ms` are as in Command; only these fields may be out of
     // field order.
     [[nodiscard]] std::string stamped(std::uint64_t stamp_ms, std::uint64_t steady_ms,

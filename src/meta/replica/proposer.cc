@@ -77,7 +77,7 @@ std::optional<Error> Proposer::obstacle() const {
     return Error{Code::kIo, "the metadata takes no writes: " + failure->context, failure->reason};
 }
 
-std::optional<Error> Proposer::obstacle_in(const Proposal& proposal) const {
+std::optional<Error> Proposer::level_error_of(const Proposal& proposal) const {
     const std::uint32_t needed = proposal.level();
     if (needed <= parts_.applier->level() || base::planted(base::Bug::kLevelTooEarly)) {
         return std::nullopt;
@@ -124,7 +124,7 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
 // `proposal` lives in the frame that awaits this.
 Task<Result<Answer>> Proposer::attempt(const Proposal* proposal) {
     if (auto error = obstacle()) co_return std::unexpected(*error);
-    if (auto error = obstacle_in(*proposal)) co_return std::unexpected(*error);
+    if (auto error = level_error_of(*proposal)) co_return std::unexpected(*error);
     const raft::Core& core = context_->driver->core();
     if (core.role() == raft::Role::kLeader) {
         auto answer = co_await propose_as_leader(proposal);
@@ -186,7 +186,7 @@ Task<Result<Answer>> Proposer::propose_elsewhere(base::NodeId leader, std::strin
 
 Task<void> Proposer::forward(std::shared_ptr<Forwarded> forwarded, std::string bytes) {
     const runtime::Time deadline = context_->now() + kAskWithin;
-    auto reply = co_await context_->options.wire->ask(forwarded->leader, Ask::kPropose,
+    auto reply = co_await context_->options.wire->ask(forwarded->leader, PeerRequestKind::kPropose,
                                                       std::move(bytes), deadline);
     forwarded->reply = std::move(reply);
     forwarded->done.set();
@@ -218,7 +218,7 @@ Task<Result<std::string>> Proposer::serve(std::string payload) {
     Result<Answer> answer = fail(Code::kInvalid, "a command that cannot be read");
     if (auto error = obstacle()) {
         answer = fail(Code::kUnavailable, error->context);  // another node may lead soon
-    } else if (auto odd = proposal ? obstacle_in(*proposal) : std::nullopt) {
+    } else if (auto odd = proposal ? level_error_of(*proposal) : std::nullopt) {
         answer = std::unexpected(*odd);
     } else if (proposal) {
         answer = co_await propose_as_leader(&*proposal);

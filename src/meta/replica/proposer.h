@@ -51,7 +51,7 @@ class Proposer {
     // Returns the error if this node accepts no commands at all.
     [[nodiscard]] std::optional<Error> obstacle() const;
     // Returns an error if the command needs a higher format level than the cluster has.
-    [[nodiscard]] std::optional<Error> obstacle_in(const Proposal& proposal) const;
+    [[nodiscard]] std::optional<Error> level_error_of(const Proposal& proposal) const;
 
     ReplicaContext* context_;
     Parts parts_;

@@ -24,32 +24,32 @@ namespace hamster::meta {
 class BlobCensus;
 
 // The kinds of requests that one replica sends to another.
-enum class Ask : std::uint8_t { kPropose = 1, kSnapshot = 2 };
+enum class PeerRequestKind : std::uint8_t { kPropose = 1, kSnapshot = 2 };
 
 // The transport to the replicas on other nodes.
-class Wire {
+class PeerTransport {
   public:
-    virtual ~Wire() = default;
+    virtual ~PeerTransport() = default;
     // One-way; may get lost.
     virtual void send(proto::RaftMessage message) = 0;
     // Whether the node is likely to respond. Used only in messages for people.
     [[nodiscard]] virtual bool is_up(base::NodeId /*node*/) const { return true; }
     // Sends a request to Replica::serve() on that node. After any error but kDenied, it may or may
     // not have been executed.
-    virtual runtime::Task<Result<std::string>> ask(base::NodeId to, Ask what, std::string payload,
-                                                   runtime::Time deadline) = 0;
+    virtual runtime::Task<Result<std::string>> ask(base::NodeId to, PeerRequestKind what,
+                                                   std::string payload, runtime::Time deadline) = 0;
 };
 
-// For a bug that tests plant to make replicas diverge: the nodes for which makes_other_rows() is
-// true write this as the owner of a version.
+// For a bug that tests plant to make replicas diverge: the nodes for which is_planted_to_diverge()
+// is true write this as the owner of a version.
 inline constexpr std::string_view kOtherOwner = "another owner";
-inline bool makes_other_rows(const base::NodeId& node) { return node.view().back() % 4 == 1; }
+inline bool is_planted_to_diverge(const base::NodeId& node) { return node.view().back() % 4 == 1; }
 
 class Replica : public Group {
   public:
     // From other nodes, whose identity has been verified.
     virtual void receive(const proto::RaftMessage& message) = 0;
-    virtual runtime::Task<Result<std::string>> serve(base::NodeId from, Ask what,
+    virtual runtime::Task<Result<std::string>> serve(base::NodeId from, PeerRequestKind what,
                                                      std::string payload) = 0;
 
     // Cluster time of the latest entry that is applied here, ms since 1970; 0: none is.
@@ -72,11 +72,11 @@ class Replica : public Group {
 
     // The checksum of the state (state_sum.h) after the latest entry. sum() returns nullopt if it
     // is unknown, or the replica is in doubt.
-    struct Summed {
+    struct IndexedChecksum {
         raft::LogIndex index;
         std::uint64_t sum = 0;
     };
-    [[nodiscard]] virtual std::optional<Summed> sum() const = 0;
+    [[nodiscard]] virtual std::optional<IndexedChecksum> sum() const = 0;
     // The checksum after an earlier entry; nullopt if it is not known any more, or not yet.
     [[nodiscard]] virtual std::optional<std::uint64_t> sum_after(raft::LogIndex index) const = 0;
     // The last entry of the snapshot that the store came from; 0 if it was built here.
@@ -124,11 +124,11 @@ class Replica : public Group {
     virtual void set_disk_degraded(bool is_degraded) = 0;
     // Reports that this node was rolled back, and has forgotten votes and entries of terms before
     // `term`. It must not lead with a log that ends before `needed`.
-    virtual bool come_back(base::Term term, base::LogIndex needed) = 0;
+    virtual bool rejoin_after_rollback(base::Term term, base::LogIndex needed) = 0;
     // Reports an entry that was committed before this start, so that no leader may replace it.
     virtual void keep(raft::Position committed) = 0;
     // Returns the log hash at this entry.
-    virtual runtime::Task<std::uint64_t> chain_at(base::LogIndex index) = 0;
+    virtual runtime::Task<std::uint64_t> log_hash_at(base::LogIndex index) = 0;
     // As GroupOptions::floor, from now on.
     virtual void set_floor(base::LogIndex index) = 0;
 };

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "meta/replica/time_note.h"
+#include "meta/replica/lock_time_file.h"
 #include "meta/schema/date_map.h"
 
 namespace hamster::meta {
@@ -65,7 +65,7 @@ std::uint64_t ReplicaClock::retention_now() const {
 }
 
 Task<void> ReplicaClock::recall() {
-    earlier_ = co_await read_time_note(&context_->control->disk, context_->dir);
+    earlier_ = co_await read_lock_time_file(&context_->control->disk, context_->dir);
     const bool is_foreign = earlier_ && earlier_->cluster_id() != context_->options.cluster.view();
     if (is_foreign) earlier_.reset();
 }
@@ -81,7 +81,7 @@ void ReplicaClock::note_applied(const proto::Applied& state) {
     if (earlier_ && applied_lock_ms_ >= earlier_->applied_ms()) {
         const runtime::Uptime uptime = context_->control->clock.uptime();
         const std::uint64_t proven_ms =
-            time_proven_by(*earlier_, uptime, as_stamp(context_->control->clock.unix_ms()));
+            lock_time_lower_bound(*earlier_, uptime, as_stamp(context_->control->clock.unix_ms()));
         steady_.note(proven_ms, context_->now());
         earlier_.reset();
     }
@@ -121,7 +121,7 @@ Task<void> ReplicaClock::save() {
     note.set_uptime_ms(uptime.ms);
     saved_.note(note.steady_ms(), now);  // also if it fails: the stop tries again
     auto written =
-        co_await write_time_note(&context_->control->disk, context_->dir, std::move(note));
+        co_await write_lock_time_file(&context_->control->disk, context_->dir, std::move(note));
     if (!written) {
         LOG_INFO("meta", "locks may not count the time until the next start: {}",
                  written.error().context);

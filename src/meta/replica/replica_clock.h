@@ -1,8 +1,8 @@
 // The two clocks of a metadata replica. Cluster time gives commands their timestamps ("stamps",
 // stamp_clock.h). Lock time decides when object locks expire, and does not follow a wall clock that
-// jumps ahead (steady_time.h). Both are learned from applied entries and from the leader, and lock
-// time also from the previous run (time_note.h). Neither ever goes back. Runs on the control loop
-// (the node's Raft thread); the const methods may be called on any thread.
+// jumps ahead (lock_clock.h). Both are learned from applied entries and from the leader, and lock
+// time also from the previous run (lock_time_file.h). Neither ever goes back. Runs on the control
+// loop (the node's Raft thread); the const methods may be called on any thread.
 #pragma once
 
 #include <atomic>
@@ -11,7 +11,7 @@
 
 #include "meta/replica/replica_context.h"
 #include "meta/replica/stamp_clock.h"
-#include "meta/schema/steady_time.h"
+#include "meta/schema/lock_clock.h"
 #include "proto/raft.pb.h"
 
 namespace hamster::meta {
@@ -56,8 +56,8 @@ class ReplicaClock {
     StampClock stamps_;
     std::atomic<std::uint64_t> date_offset_ms_{0};  // as in DateMap
     std::atomic<std::int64_t> clock_ahead_ms_{0};   // of cluster time, against Clock::now()
-    SteadyTime steady_;
-    SteadyTime saved_;  // as the file has it
+    LockClock steady_;
+    LockClock saved_;  // as the file has it
     bool is_saving_ = false;
     std::uint64_t applied_lock_ms_ = 0;
     std::optional<proto::TimeNote> earlier_;  // from the previous run, until it is validated

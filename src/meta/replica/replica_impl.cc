@@ -29,9 +29,9 @@ ReplicaImpl::ReplicaImpl(runtime::World* control, std::string dir, GroupOptions 
 
 // ---- starting and stopping ------------------------------------------------------------------
 
-void ReplicaImpl::do_without_rows(const Error& damage, std::uint64_t stamp_ms) {
+void ReplicaImpl::start_without_store(const Error& damage, std::uint64_t stamp_ms) {
     clock_.note_stamp(stamp_ms);
-    damage_.begin_without_rows(damage);
+    damage_.begin_without_store(damage);
 }
 
 Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Applied applied,
@@ -54,11 +54,11 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
     raft::Driver& driver = *context_.driver;
     const bool was_in_doubt = applied.is_distrusted;
     if (!state_.lacks_rows()) {
-        CO_TRY(applier_.recall_state());
-        if (was_in_doubt) co_await damage_.recall_doubt();
+        CO_TRY(applier_.load_state());
+        if (was_in_doubt) co_await damage_.load_doubt_file();
     }
     if (applied.is_installed) {  // the log may be emptied next
-        co_await checkpointer_.note_new_rows();
+        co_await checkpointer_.on_store_replaced();
         CO_TRY(co_await store_.anchor_log());
     }
     CO_TRY(co_await driver.start(std::move(applied)));
@@ -69,7 +69,7 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
     // Only the flusher shortens the log, and each start counts its bytes anew. So a node that
     // writes little between its starts would keep all of it.
     const std::uint64_t flushed_bytes =
-        driver.log().bytes_behind({}) - driver.log().bytes_behind(flushed.index);
+        driver.log().bytes_after({}) - driver.log().bytes_after(flushed.index);
     if (flushed_bytes > context_.options.flush_after_bytes) flusher_.make_due();
     if (was_in_doubt && !driver.fitness().is_distrusted()) {  // nobody else votes any more
         CO_TRY(co_await damage_.give_up_doubt());
@@ -78,7 +78,7 @@ Task<Result<void>> ReplicaImpl::start(std::unique_ptr<raft::Log> log, raft::Appl
     if (store_.is_installing()) {
         CO_TRY(co_await store_.end_install());
     }
-    co_await receiver_.tidy_stores();
+    co_await receiver_.remove_unused_stores();
     auto anchored = co_await store_.anchor_log();
     // A disk without space must not keep a node from starting: the next flush tries again.
     if (!anchored && anchored.error().code != Code::kNoSpace) co_return anchored;
@@ -129,16 +129,17 @@ void ReplicaImpl::receive(const proto::RaftMessage& message) {
     context_.driver->receive(message);
     clock_.note_cluster_time();
     clock_.hear(message);
-    damage_.review_lead();
+    damage_.transfer_leadership_if_damaged();
 }
 
-Task<Result<std::string>> ReplicaImpl::serve(base::NodeId /*from*/, Ask what, std::string payload) {
+Task<Result<std::string>> ReplicaImpl::serve(base::NodeId /*from*/, PeerRequestKind what,
+                                             std::string payload) {
     if (!context_.gate.is_open()) co_return std::unexpected(kStopping);
     context_.gate.enter();
     Result<std::string> reply = fail(Code::kUnsupported, "this version does not know the request");
-    if (what == Ask::kPropose) {
+    if (what == PeerRequestKind::kPropose) {
         reply = co_await proposer_.serve(std::move(payload));
-    } else if (what == Ask::kSnapshot) {
+    } else if (what == PeerRequestKind::kSnapshot) {
         proto::SnapshotPart part;
         if (part.ParseFromString(payload)) {
             reply = co_await receiver_.receive_part(std::move(part));

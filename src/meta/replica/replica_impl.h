@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "base/metrics.h"
-#include "meta/replica/driver_port.h"
+#include "meta/replica/driver_adapter.h"
 #include "meta/replica/proposer.h"
 #include "meta/replica/replica.h"
 
@@ -23,7 +23,7 @@ class ReplicaImpl final : public Replica {
 
     // Before start(): declares that the store is a placeholder for a damaged one, and that other
     // nodes have the metadata. `stamp_ms` is the last known cluster time.
-    void do_without_rows(const Error& damage, std::uint64_t stamp_ms);
+    void start_without_store(const Error& damage, std::uint64_t stamp_ms);
     // Starts Raft on `log`, as the node options.self. Call it once, before all else.
     runtime::Task<Result<void>> start(std::unique_ptr<raft::Log> log, raft::Applied applied,
                                       base::Metrics* metrics);
@@ -55,7 +55,7 @@ class ReplicaImpl final : public Replica {
     }
 
     void receive(const proto::RaftMessage& message) override;
-    runtime::Task<Result<std::string>> serve(base::NodeId from, Ask what,
+    runtime::Task<Result<std::string>> serve(base::NodeId from, PeerRequestKind what,
                                              std::string payload) override;
 
     std::uint64_t stamp_now() override { return clock_.stamp_now(); }
@@ -76,7 +76,7 @@ class ReplicaImpl final : public Replica {
         applier_.watch_identities(std::move(changed));
     }
 
-    [[nodiscard]] std::optional<Summed> sum() const override { return sums_.sum(); }
+    [[nodiscard]] std::optional<IndexedChecksum> sum() const override { return sums_.sum(); }
     [[nodiscard]] std::optional<std::uint64_t> sum_after(raft::LogIndex index) const override {
         return sums_.sum_after(index);
     }
@@ -90,7 +90,7 @@ class ReplicaImpl final : public Replica {
         return damage_.reason_for_doubt();
     }
     void send_state(base::NodeId to, raft::LogIndex from) override {
-        sender_.send_to_doubter(to, from);
+        sender_.send_to_replica_in_doubt(to, from);
     }
 
     [[nodiscard]] const raft::Driver& driver() const override { return *context_.driver; }
@@ -100,12 +100,12 @@ class ReplicaImpl final : public Replica {
         context_.driver->set_disk_degraded(is_degraded);
     }
     void set_floor(base::LogIndex index) override { context_.driver->set_floor(index); }
-    bool come_back(base::Term term, base::LogIndex needed) override {
-        return context_.driver->come_back(term, needed);
+    bool rejoin_after_rollback(base::Term term, base::LogIndex needed) override {
+        return context_.driver->rejoin_after_rollback(term, needed);
     }
     void keep(raft::Position committed) override { context_.driver->keep(committed); }
-    runtime::Task<std::uint64_t> chain_at(base::LogIndex index) override {
-        return context_.driver->chain_at(index);
+    runtime::Task<std::uint64_t> log_hash_at(base::LogIndex index) override {
+        return context_.driver->log_hash_at(index);
     }
 
   private:
@@ -115,14 +115,14 @@ class ReplicaImpl final : public Replica {
     ReplicaClock clock_;
     SnapshotSender sender_;
     DamageHandler damage_;
-    ConfirmedReader reader_;
-    SumAudit sums_;
+    LinearizableReader reader_;
+    StateChecksums sums_;
     Checkpointer checkpointer_;
     Flusher flusher_;
     Applier applier_;
     SnapshotReceiver receiver_;
     Proposer proposer_;
-    DriverPort port_;
+    DriverAdapter port_;
     raft::Log* log_ = nullptr;  // the driver owns it
 };
 

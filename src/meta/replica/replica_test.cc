@@ -17,13 +17,13 @@
 namespace hamster::meta::replica_test {
 namespace {
 
-class RefusingWire final : public Wire {
+class RefusingWire final : public PeerTransport {
   public:
     explicit RefusingWire(Reason refusal) : refusal_(refusal) {}
     void send(proto::RaftMessage message) override {
         if (message.has_read_index()) questions.push_back(message.read_index().id());
     }
-    runtime::Task<Result<std::string>> ask(base::NodeId /*to*/, Ask /*what*/,
+    runtime::Task<Result<std::string>> ask(base::NodeId /*to*/, PeerRequestKind /*what*/,
                                            std::string /*payload*/,
                                            runtime::Time /*deadline*/) override {
         ++times_asked_;

@@ -36,12 +36,12 @@ bool continues_chain(std::string_view chain, std::string_view feed_row) {
 
 Result<void> check_all_rows(const kv::Snapshot& rows) {
     RowCheck check;
-    const auto it = rows.skim_below({});
+    const auto it = rows.fast_iterate_below({});
     for (it->seek(""); it->valid(); it->next()) check.add(it->key(), it->value());
     TRY(it->status());
     TRY_ASSIGN(const auto state, rows.get(system_row("applied")));
     if (!state && check.rows() == 0) return {};  // a new one
-    return check.verdict_on(rows);
+    return check.verify_against_source(rows);
 }
 
 }  // namespace
@@ -154,10 +154,10 @@ Result<void> RowCheck::verdict(std::string_view what) const {
     return fail(Code::kCorrupt, fmt::format("{} is not whole: {}", what, missing));
 }
 
-Result<void> RowCheck::verdict_on(const kv::Snapshot& source) const {
+Result<void> RowCheck::verify_against_source(const kv::Snapshot& source) const {
     std::uint64_t again = 0;
     for (const Table table : {Table::kReport, Table::kRequest}) {
-        const auto it = source.skim_below(after_prefix(table_prefix(table)));
+        const auto it = source.fast_iterate_below(after_prefix(table_prefix(table)));
         for (it->seek(table_prefix(table)); it->valid(); it->next()) ++again;
         TRY(it->status());
     }

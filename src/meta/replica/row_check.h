@@ -29,7 +29,7 @@ class RowCheck {
     [[nodiscard]] Result<void> verdict(std::string_view what) const;
     // The same for rows that were read from `source`. The tables that no other row counts are read
     // once more. An error marks the source's store as damaged.
-    [[nodiscard]] Result<void> verdict_on(const kv::Snapshot& source) const;
+    [[nodiscard]] Result<void> verify_against_source(const kv::Snapshot& source) const;
 
     [[nodiscard]] std::uint64_t rows() const { return rows_; }
 
@@ -62,7 +62,7 @@ class RowCheck {
     Count owed_;
     Count turns_;
     Count findings_;
-    std::uint64_t read_twice_ = 0;  // rows that verdict_on() counts again
+    std::uint64_t read_twice_ = 0;  // rows that verify_against_source() counts again
 };
 
 // Reads all files and all rows of a store that is not in use yet. kCorrupt, kIo.

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "kv/scan_faults.h"
-#include "meta/replica/part_reader.h"
+#include "meta/replica/snapshot_part_reader.h"
 #include "meta/schema/replication.h"
 #include "meta/testing/feed_scene.h"
 #include "meta/testing/transfer_commands.h"
@@ -56,7 +56,7 @@ class WholeRows : public FeedScene {
     }
     Result<proto::SnapshotPart> read(const kv::Store& store, std::uint64_t rows = 0,
                                      const std::string& after = "") {
-        PartReader reader(&sim.harness(), take_snapshot(store.snapshot()).value(), nullptr);
+        SnapshotPartReader reader(&sim.harness(), take_snapshot(store.snapshot()).value(), nullptr);
         return run(reader.read(rows, after));
     }
     Result<void> receive(const std::vector<proto::SnapshotPart>& parts) {
@@ -129,7 +129,7 @@ TEST_F(WholeRows, ApplyDecidesNothingByAShortScan) {
         for (const Fault fault : {Fault::kEnds, Fault::kSkips}) {
             const auto store = copy();
             miss_once(row, fault);
-            Staging staging(*store);
+            WriteBuffer staging(*store);
             EXPECT_FALSE(meta::apply(staging, base::LogIndex{replica.index() + 1}, command));
             EXPECT_TRUE(store->is_damaged());
         }

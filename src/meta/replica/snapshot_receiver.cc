@@ -19,7 +19,7 @@ namespace {
 constexpr Micros kFullDiskRetry = std::chrono::seconds(1);
 
 // For errors after the store was replaced: kNoSpace would tell the driver that nothing has changed.
-Result<void> past_return(Result<void> done) {
+Result<void> as_fatal_error(Result<void> done) {
     if (done || done.error().code != Code::kNoSpace) return done;
     return fail(Code::kUnavailable, done.error().context);
 }
@@ -69,7 +69,7 @@ Task<Result<bool>> SnapshotReceiver::prepare_incoming(const SnapshotPart* part) 
     if (parts_.state->is_in_doubt() && at.index < parts_.store->last_applied().index) {
         co_return fail(Code::kUnavailable, "the snapshot is older than what is here");
     }
-    if (!parts_.state->is_in_doubt() && !parts_.damage->awaits_whole_rows() &&
+    if (!parts_.state->is_in_doubt() && !parts_.damage->awaits_snapshot() &&
         !context_->driver->core().needs_install({at.index, at.term})) {
         auto members = raft::members_from(part->members());
         CO_TRY(members);
@@ -99,7 +99,7 @@ Task<Result<void>> SnapshotReceiver::finish_incoming() {
     CO_TRY(check_level(incoming_->store(), context_->options.level));
     // A complete store is at hand now. If the local one has advanced meanwhile, the next snapshot
     // will do.
-    (void)parts_.damage->gives_up_store(
+    (void)parts_.damage->abandons_damaged_store(
         {Code::kCorrupt, "metadata store: a part of it cannot be read"});
     CO_TRY_ASSIGN(auto installed,
                   co_await context_->driver->install(incoming_->at(), incoming_->members()));
@@ -115,14 +115,14 @@ Task<Result<void>> SnapshotReceiver::finish_incoming() {
     LOG_INFO("meta", "installed a snapshot up to entry {}",
              parts_.store->last_applied().index.value);
     parts_.applier->note_members();
-    co_await tidy_stores();
+    co_await remove_unused_stores();
     co_return Result<void>{};
 }
 
 Task<Result<void>> SnapshotReceiver::install() {
     HAMSTER_ASSERT(incoming_ && incoming_->is_complete());
     CO_TRY(co_await parts_.store->begin_install(incoming_->name()));
-    co_await parts_.checkpointer->note_new_rows();
+    co_await parts_.checkpointer->on_store_replaced();
     parts_.store->set_last_applied(incoming_->at());
     parts_.flusher->reset();
     std::shared_ptr<kv::Store> received = incoming_->release();
@@ -131,29 +131,29 @@ Task<Result<void>> SnapshotReceiver::install() {
     parts_.state->take_new_rows();
     parts_.sums->clear();
     const std::shared_ptr<kv::Store> replaced = parts_.store->replace(std::move(received));
-    parts_.applier->note_new_rows();  // before anybody can read the new rows
+    parts_.applier->on_store_replaced();  // before anybody can read the new rows
     parts_.sender->drop_all();
     for (;;) {  // the log is emptied next, and there is no way back
         auto anchored = co_await parts_.store->anchor_log();
         if (anchored) break;
         if (anchored.error().code != Code::kNoSpace || context_->is_closing) {
-            co_return past_return(anchored);
+            co_return as_fatal_error(anchored);
         }
         co_await context_->control->clock.sleep(kFullDiskRetry);
     }
     // This comes last: the driver trusts the state when this returns, and the two must never
     // disagree.
     parts_.state->end_doubt();
-    co_return past_return(parts_.sums->begin(true));
+    co_return as_fatal_error(parts_.sums->begin(true));
 }
 
 Task<void> SnapshotReceiver::drop_incoming() {
     if (!incoming_) co_return;
     incoming_.reset();
-    co_await tidy_stores();
+    co_await remove_unused_stores();
 }
 
-Task<void> SnapshotReceiver::tidy_stores() {
+Task<void> SnapshotReceiver::remove_unused_stores() {
     const std::string incoming = incoming_ ? incoming_->name() : std::string();
     co_await parts_.store->remove_others(incoming);
 }

@@ -21,7 +21,7 @@ class SnapshotReceiver {
         ReplicaClock* clock;
         SnapshotSender* sender;
         DamageHandler* damage;
-        SumAudit* sums;
+        StateChecksums* sums;
         Flusher* flusher;
         Applier* applier;
         Checkpointer* checkpointer;
@@ -33,7 +33,7 @@ class SnapshotReceiver {
     // As raft::StateMachine's: the driver calls it when nothing else is under way.
     runtime::Task<Result<void>> install();
     // Removes the stores that are neither in use nor being received.
-    runtime::Task<void> tidy_stores();
+    runtime::Task<void> remove_unused_stores();
 
   private:
     runtime::Task<Result<bool>> prepare_incoming(const proto::SnapshotPart* part);

@@ -5,8 +5,8 @@
 
 #include "base/log.h"
 #include "jobs/backoff.h"
-#include "meta/replica/part_reader.h"
 #include "meta/replica/replica.h"
+#include "meta/replica/snapshot_part_reader.h"
 #include "meta/tables/table_transfer.h"
 
 namespace hamster::meta {
@@ -46,9 +46,9 @@ Task<void> SnapshotSender::stream_to_follower(base::NodeId to) {
     context_->driver->snapshot_sent(to, sent.value_or(LogIndex{}), sent.has_value());
 }
 
-void SnapshotSender::send_to_doubter(base::NodeId to, LogIndex from) {
+void SnapshotSender::send_to_replica_in_doubt(base::NodeId to, LogIndex from) {
     const runtime::Time now = context_->now();
-    Doubter& doubter = doubters_[to];
+    SnapshotRequester& doubter = requesters_[to];
     doubter.asked = now;
     if (!context_->gate.is_open() || store_->last_applied().index < from || doubter.is_served ||
         now < doubter.next) {
@@ -57,16 +57,16 @@ void SnapshotSender::send_to_doubter(base::NodeId to, LogIndex from) {
     doubter.is_served = true;
     const auto kept = outgoing_.find(to);
     if (kept != outgoing_.end() && kept->second.at.index < from) outgoing_.erase(kept);
-    context_->spawn("meta snapshot", stream_to_doubter(to));
+    context_->spawn("meta snapshot", stream_to_replica_in_doubt(to));
 }
 
-Task<void> SnapshotSender::stream_to_doubter(base::NodeId to) {
+Task<void> SnapshotSender::stream_to_replica_in_doubt(base::NodeId to) {
     co_await runtime::yield();
     auto sent = co_await stream_parts(to);
     if (!sent) {
         LOG_INFO("meta", "the state for node {} has to wait: {}", to.hex(), sent.error().context);
     }
-    Doubter& doubter = doubters_[to];
+    SnapshotRequester& doubter = requesters_[to];
     doubter.is_served = false;
     if (!sent && sent.error().code != Code::kCorrupt) co_return;
     if (sent && doubter.snapshots > 0) {
@@ -78,7 +78,7 @@ Task<void> SnapshotSender::stream_to_doubter(base::NodeId to) {
 std::set<base::NodeId> SnapshotSender::nodes_in_doubt() const {
     const runtime::Time now = context_->now();
     std::set<base::NodeId> in_doubt;
-    for (const auto& [id, doubter] : doubters_) {
+    for (const auto& [id, doubter] : requesters_) {
         if (now < doubter.asked + kAsksWithin) in_doubt.insert(id);
     }
     return in_doubt;
@@ -126,7 +126,7 @@ Task<Result<LogIndex>> SnapshotSender::stream_parts(base::NodeId to) {
 Task<Result<OutgoingSnapshot>> SnapshotSender::take() {
     const std::shared_ptr<kv::Store> store = store_->get();
     if (state_->is_sound() && !store_->is_installing() &&
-        goes_as_tables(&context_->control->disk, store_->dir(), *store, context_->options)) {
+        is_copied_as_tables(&context_->control->disk, store_->dir(), *store, context_->options)) {
         auto taken = co_await take_tables(context_->control, store, store_->dir(), std::nullopt);
         if (state_->is_in_doubt() || store != store_->get()) {
             co_return fail(Code::kUnavailable, "these rows are in doubt");
@@ -170,7 +170,7 @@ Task<Result<void>> SnapshotSender::stream_tables(Transfer transfer) {
 Task<Result<void>> SnapshotSender::stream_rows(Transfer transfer) {
     const base::NodeId to = transfer.to;
     auto reply = co_await send_part(to, transfer.question);
-    PartReader reader(context_->control, transfer.from, &context_->is_closing);
+    SnapshotPartReader reader(context_->control, transfer.from, &context_->is_closing);
     while (reply && !reply->is_installed()) {
         CO_TRY(may_go_on(transfer));
         const std::uint64_t rows = reply->rows();
@@ -190,8 +190,9 @@ Task<Result<void>> SnapshotSender::stream_rows(Transfer transfer) {
 Task<Result<SnapshotReply>> SnapshotSender::send_part(base::NodeId to, SnapshotPart part) {
     const Micros limit = part.is_last() ? kInstallWithin : kPartWithin;
     const runtime::Time deadline = context_->now() + limit;
-    CO_TRY_ASSIGN(auto answered, co_await context_->options.wire->ask(
-                                     to, Ask::kSnapshot, part.SerializeAsString(), deadline));
+    CO_TRY_ASSIGN(auto answered,
+                  co_await context_->options.wire->ask(to, PeerRequestKind::kSnapshot,
+                                                       part.SerializeAsString(), deadline));
     SnapshotReply reply;
     if (!reply.ParseFromString(answered)) co_return fail(Code::kInvalid, "an unreadable reply");
     co_return reply;

@@ -20,7 +20,7 @@ class SnapshotSender {
     // As raft::Transport::send_snapshot().
     void send_to_follower(const base::NodeId& to);
     // As Replica::send_state().
-    void send_to_doubter(base::NodeId to, raft::LogIndex from);
+    void send_to_replica_in_doubt(base::NodeId to, raft::LogIndex from);
     // The nodes in doubt that have requested a snapshot in the last seconds.
     [[nodiscard]] std::set<base::NodeId> nodes_in_doubt() const;
 
@@ -30,7 +30,7 @@ class SnapshotSender {
     void drop_before(raft::LogIndex index);
 
   private:
-    struct Doubter {
+    struct SnapshotRequester {
         runtime::Time asked;  // the last time
         bool is_served = false;
         runtime::Time next;  // it gets another snapshot then, at the earliest
@@ -45,7 +45,7 @@ class SnapshotSender {
     };
 
     runtime::Task<void> stream_to_follower(base::NodeId to);
-    runtime::Task<void> stream_to_doubter(base::NodeId to);
+    runtime::Task<void> stream_to_replica_in_doubt(base::NodeId to);
     runtime::Task<Result<raft::LogIndex>> stream_parts(base::NodeId to);
     runtime::Task<Result<OutgoingSnapshot>> take();
     [[nodiscard]] Result<void> may_go_on(const Transfer& transfer) const;
@@ -58,7 +58,7 @@ class SnapshotSender {
     const StoreState* state_;
     const ActiveStore* store_;
     std::map<base::NodeId, OutgoingSnapshot> outgoing_;
-    std::map<base::NodeId, Doubter> doubters_;
+    std::map<base::NodeId, SnapshotRequester> requesters_;
 };
 
 }  // namespace hamster::meta

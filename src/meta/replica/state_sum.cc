@@ -38,14 +38,14 @@ bool is_summed(const proto::Applied& state) {
     return state.own().summed_index() == state.index() && !state.own().is_sum_partial();
 }
 
-void SumHistory::note(base::LogIndex index, std::uint64_t sum) {
+void ChecksumHistory::note(base::LogIndex index, std::uint64_t sum) {
     if (!sums_.empty() && index.value != last_.value + 1) sums_.clear();
     sums_.push_back(sum);
     last_ = index;
     if (sums_.size() > kKept) sums_.pop_front();
 }
 
-std::optional<std::uint64_t> SumHistory::after(base::LogIndex index) const {
+std::optional<std::uint64_t> ChecksumHistory::after(base::LogIndex index) const {
     if (index > last_ || last_.value - index.value >= sums_.size()) return std::nullopt;
     return sums_[sums_.size() - 1 - (last_.value - index.value)];
 }

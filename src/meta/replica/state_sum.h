@@ -29,7 +29,7 @@ Result<std::uint64_t> sum_of_rows(const kv::Snapshot& rows, const std::atomic<bo
 bool is_summed(const proto::Applied& state);
 
 // The checksums after a replica's latest entries, for comparison with replicas that lag behind.
-class SumHistory {
+class ChecksumHistory {
   public:
     void note(base::LogIndex index, std::uint64_t sum);
     [[nodiscard]] std::optional<std::uint64_t> after(base::LogIndex index) const;

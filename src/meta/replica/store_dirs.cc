@@ -7,7 +7,7 @@
 #include "base/encoding.h"
 #include "base/hash.h"
 #include "base/log.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::meta {
 
@@ -56,7 +56,7 @@ Task<Result<std::vector<std::string>>> stores_in(runtime::Disk* disk, std::strin
 }  // namespace
 
 Task<Result<StoreDir>> read_store_dir(runtime::Disk* disk, std::string dir) {
-    auto text = co_await wal::read_file_patiently(disk, file_of(dir), kMaxBytes);
+    auto text = co_await wal::read_file_with_retries(disk, file_of(dir), kMaxBytes);
     if (!text && text.error().code == Code::kNotFound) co_return StoreDir{};
     if (!text && text.error().code != Code::kCorrupt) co_return std::unexpected(text.error());
     auto place = parse_place(text.value_or(""));

@@ -45,7 +45,7 @@ bool is_leaving(const proto::Node& node, const proto::Disk& disk) {
            replacement_of(node, disk) != nullptr;
 }
 
-std::optional<std::string> flaw_of_disks(const proto::Node& node) {
+std::optional<std::string> disks_error(const proto::Node& node) {
     std::set<std::string_view> ids;
     std::set<std::string_view> replaced;
     std::uint32_t last = 0;

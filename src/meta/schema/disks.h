@@ -32,7 +32,7 @@ const proto::Disk* replacement_of(const proto::Node& node, const proto::Disk& di
 // Whether the disk is to be emptied: it or its node is being drained, or another disk replaces it.
 bool is_leaving(const proto::Node& node, const proto::Disk& disk);
 // Returns a message that says what is malformed about the row's disks; nullopt if nothing is.
-std::optional<std::string> flaw_of_disks(const proto::Node& node);
+std::optional<std::string> disks_error(const proto::Node& node);
 
 // All disks of some members, by id.
 class DiskMap {

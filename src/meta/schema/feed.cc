@@ -71,7 +71,7 @@ void name_caller(const proto::Caller& caller, FeedRecord* record) {
     if (!caller.details().empty()) record->set_details(caller.details());
 }
 
-void make_regular(FeedRecord* record) {
+void normalize_record(FeedRecord* record) {
     struct Text {
         const std::string& (FeedRecord::*read)() const;
         std::string* (FeedRecord::*write)();

@@ -54,7 +54,7 @@ std::string chain_of(std::string_view chain_before, std::string_view record);
 // Copies the identity of the caller into the record.
 void name_caller(const proto::Caller& caller, proto::FeedRecord* record);
 // Makes every field what proto::FeedRecord promises, and cuts texts to their limits.
-void make_regular(proto::FeedRecord* record);
+void normalize_record(proto::FeedRecord* record);
 
 // EVENT_NONE: S3 has no notification for it. Never EVENT_TEST.
 proto::EventType event_type_of(const proto::FeedRecord& record);

@@ -1,7 +1,7 @@
 #include "meta/schema/held_buckets.h"
 
-#include "meta/apply/apply_parts.h"
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {
@@ -26,13 +26,13 @@ Result<bool> is_held(const Txn& txn, const proto::BucketCounters& counters) {
     return is_held(counters, recoveries);
 }
 
-Result<void> begin_unheld(const Txn& txn, proto::BucketCounters& counters) {
+Result<void> exempt_from_past_recoveries(const Txn& txn, proto::BucketCounters& counters) {
     TRY_ASSIGN(const proto::Recoveries recoveries, load_recoveries(txn));
     if (count_of(recoveries) > 0) counters.set_settled_recoveries(count_of(recoveries));
     return {};
 }
 
-Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command) {
+CommandResult apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command) {
     using proto::Answer;
     const auto id = BucketId::from_bytes(command.bucket_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
@@ -54,7 +54,7 @@ Answered apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command) {
     rows->counters.set_settled_recoveries(release.end());
     TRY(put_counters(txn, *id, rows->counters));
     // What was due meanwhile has lost its note.
-    if (rows->counters.has_lifecycle()) note_bucket(txn, *id);
+    if (rows->counters.has_lifecycle()) schedule_bucket_check(txn, *id);
     return Answer{};
 }
 

@@ -24,6 +24,6 @@ bool is_held(const proto::BucketCounters& counters, const proto::Recoveries& rec
 Result<bool> is_held(const Txn& txn, const proto::BucketCounters& counters);
 // For a bucket that gets object lock now: exempts it from all earlier recoveries, which cannot have
 // lost a lock of it.
-Result<void> begin_unheld(const Txn& txn, proto::BucketCounters& counters);
+Result<void> exempt_from_past_recoveries(const Txn& txn, proto::BucketCounters& counters);
 
 }  // namespace hamster::meta

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/partitions.h"
 
 namespace hamster::meta {
@@ -316,7 +316,7 @@ std::string entity_id_row(std::string_view id) { return row(Table::kEntityById, 
 std::string credential_row(std::string_view access_key_id) {
     return row(Table::kCredential, access_key_id);
 }
-std::string following_row(Followed what, std::string_view name) {
+std::string following_row(SiteSettingsRow what, std::string_view name) {
     return row(Table::kFollowing, static_cast<char>(what) + std::string(name));
 }
 std::string master_key_row(std::string_view name) { return row(Table::kMasterKey, name); }
@@ -334,11 +334,11 @@ std::string removed_node_row(const NodeId& node) { return row(Table::kRemovedNod
 std::string blobs_held_row(const NodeId& node) { return row(Table::kBlobsHeld, node.view()); }
 std::string token_row(const TokenId& token) { return row(Table::kToken, token.view()); }
 std::string feed_row(std::uint64_t sequence) { return numbered(Table::kFeed, sequence); }
-std::string restore_row(RestoreIs state, const BucketId& bucket) {
+std::string restore_row(RestorePhase state, const BucketId& bucket) {
     return table_prefix(Table::kRestore) + static_cast<char>(state) + std::string(bucket.view());
 }
 std::string restores_that_run() {
-    return table_prefix(Table::kRestore) + static_cast<char>(RestoreIs::kRunning);
+    return table_prefix(Table::kRestore) + static_cast<char>(RestorePhase::kRunning);
 }
 std::string target_row(std::string_view name) { return row(Table::kTarget, name); }
 std::string cursor_row(std::string_view target) { return row(Table::kCursor, target); }
@@ -363,16 +363,16 @@ std::string withheld_of_bucket(const BucketId& bucket) {
     return row(Table::kWithheld, bucket.view());
 }
 std::string link_row(std::uint64_t link) { return numbered(Table::kLink, link); }
-std::string owed_of_link(std::uint64_t link) { return numbered(Table::kOwed, link); }
-std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place) {
-    std::string out = owed_of_link(link);
+std::string pending_of_link(std::uint64_t link) { return numbered(Table::kOwed, link); }
+std::string pending_row(std::uint64_t link, std::string_view key, std::string_view place) {
+    std::string out = pending_of_link(link);
     append_escaped(out, key);
     out.append(place);
     return out;
 }
-std::string turns_of_link(std::uint64_t link) { return numbered(Table::kTurn, link); }
-std::string turn_row(std::uint64_t link, Lane lane, std::uint64_t ticket) {
-    std::string out = turns_of_link(link) + static_cast<char>(lane);
+std::string queue_entries_of_link(std::uint64_t link) { return numbered(Table::kTurn, link); }
+std::string queue_entry_row(std::uint64_t link, QueueKind lane, std::uint64_t ticket) {
+    std::string out = queue_entries_of_link(link) + static_cast<char>(lane);
     base::put_be64(out, ticket);
     return out;
 }

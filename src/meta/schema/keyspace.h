@@ -78,7 +78,7 @@ enum class Table : unsigned char {
     kDelivery = 'q',        // name of a webhook | 0 | sequence (be64) -> Delivery
     kSiteBucket = '!',      // bucket id -> SiteBucket; these two since level 13
     kWithheld = '?',        // bucket id | escaped key | name -> Withheld
-    kRestore = 'z',         // RestoreIs | bucket id -> Restore; since level 11
+    kRestore = 'z',         // RestorePhase | bucket id -> Restore; since level 11
     kOrigin = 'd',          // bucket id | escaped key | name -> version id; these since level 12
     kLink = 'M',            // number (be64) -> Link
     kOwed = '+',            // link (be64) | escaped key | place -> Owed
@@ -207,16 +207,16 @@ std::string session_counts_row(std::string_view caller);
 // `kind`: of proto::Entity. An empty name gives the prefix of the kind.
 std::string entity_row(int kind, std::string_view name);
 std::string entity_id_row(std::string_view id);
-// The kinds of rows for replicating settings between sites (following.h). Their values are the name
-// of a bucket, Difference, HeardItem and FollowedMark. In following_row(), an empty name gives the
-// prefix.
-enum class Followed : unsigned char {
+// The kinds of rows for replicating settings between sites (site_settings.h). Their values are the
+// name of a bucket, Difference, HeardItem and FollowedMark. In following_row(), an empty name gives
+// the prefix.
+enum class SiteSettingsRow : unsigned char {
     kChangedBucket = 'c',
     kDifference = 'd',
     kHeard = 'h',
     kMark = 'm'
 };
-std::string following_row(Followed what, std::string_view name);
+std::string following_row(SiteSettingsRow what, std::string_view name);
 std::string master_key_row(std::string_view name);
 std::string request_row(const base::RequestId& request);
 // Below every request row minted at `minted_ms` or later.
@@ -232,8 +232,8 @@ std::string cursor_row(std::string_view target);
 std::string delivery_row(std::string_view webhook, std::uint64_t sequence);
 std::string deliveries_of(std::string_view webhook);  // prefix
 // A bucket has one of the two rows at most.
-enum class RestoreIs : unsigned char { kEnded = 'e', kRunning = 'r' };
-std::string restore_row(RestoreIs state, const BucketId& bucket);
+enum class RestorePhase : unsigned char { kEnded = 'e', kRunning = 'r' };
+std::string restore_row(RestorePhase state, const BucketId& bucket);
 std::string restores_that_run();  // prefix
 std::string origin_row(const BucketId& bucket, std::string_view key, const VersionId& name);
 std::string site_bucket_row(const BucketId& bucket);
@@ -241,12 +241,12 @@ std::string withheld_row(const BucketId& bucket, std::string_view key, const Ver
 std::string withheld_of_bucket(const BucketId& bucket);  // prefix
 std::string link_row(std::uint64_t link);
 // A version that is pending on a replication link. `place` is its sort position within its key.
-std::string owed_row(std::uint64_t link, std::string_view key, std::string_view place);
-std::string owed_of_link(std::uint64_t link);  // prefix
-// The two queues of a link. turn_row() is the entry at the position `ticket` in one of them.
-enum class Lane : unsigned char { kFailed = 'f', kWaiting = 'w' };
-std::string turn_row(std::uint64_t link, Lane lane, std::uint64_t ticket);
-std::string turns_of_link(std::uint64_t link);  // prefix
+std::string pending_row(std::uint64_t link, std::string_view key, std::string_view place);
+std::string pending_of_link(std::uint64_t link);  // prefix
+// The two queues of a link. queue_entry_row() is the entry at the position `ticket` in one of them.
+enum class QueueKind : unsigned char { kFailed = 'f', kWaiting = 'w' };
+std::string queue_entry_row(std::uint64_t link, QueueKind lane, std::uint64_t ticket);
+std::string queue_entries_of_link(std::uint64_t link);  // prefix
 std::string import_row(std::uint64_t number);
 std::string import_bucket_row(std::uint64_t number, std::string_view name);
 std::string finding_row(std::uint64_t number, std::uint64_t position);

@@ -15,7 +15,7 @@ namespace {
 
 using base::DiskId;
 using base::Slot;
-using Source = PartitionPlaces::Source;
+using Source = PartitionDisks::Source;
 
 static_assert(kMaxSlots == erasure::kMaxSlots && placement::kMaxWidth <= kMaxSlots);
 static_assert(kMaxSlots <= 64, "Blob.missing has a bit for each slot");
@@ -28,7 +28,7 @@ bool has_twice(const std::vector<Element>& few) {
     return false;
 }
 
-bool is_well_formed(const PartitionPlaces& places) {
+bool is_well_formed(const PartitionDisks& places) {
     if (places.nodes.empty() || places.nodes.size() > placement::kMaxWidth ||
         has_twice(places.nodes)) {
         return false;
@@ -69,7 +69,7 @@ bool is_missing(const proto::Blob& blob, Slot slot) {
     return slot.value < kMaxSlots && (blob.missing() >> slot.value & 1U) != 0;
 }
 
-std::vector<DiskId> places_of(const proto::Blob& blob, const PartitionPlaces& places, Slot slot,
+std::vector<DiskId> places_of(const proto::Blob& blob, const PartitionDisks& places, Slot slot,
                               const base::NodeId& founder) {
     if (slot.value >= kMaxSlots || slot.value >= width_of(blob) || is_missing(blob, slot)) {
         return {};
@@ -94,15 +94,15 @@ proto::Layout first_layout() {
     return layout;
 }
 
-PartitionPlaces first_places(const base::NodeId& founder) {
+PartitionDisks first_places(const base::NodeId& founder) {
     return {0, {base::first_disk_of(founder)}, {}};
 }
 
-Result<PartitionPlaces> parse_places(std::string_view row) {
+Result<PartitionDisks> parse_places(std::string_view row) {
     constexpr const char* kWhat = "a partition";
     proto::PartitionLayout& message = reused_row();
     if (!message.ParseFromArray(row.data(), static_cast<int>(row.size()))) return malformed(kWhat);
-    PartitionPlaces places;
+    PartitionDisks places;
     places.version = message.version();
     places.nodes.reserve(static_cast<std::size_t>(message.nodes_size()));
     places.sources.reserve(static_cast<std::size_t>(message.sources_size()));
@@ -120,7 +120,7 @@ Result<PartitionPlaces> parse_places(std::string_view row) {
     return places;
 }
 
-std::string row_of(const PartitionPlaces& places) {
+std::string row_of(const PartitionDisks& places) {
     HAMSTER_ASSERT(is_well_formed(places), places.version, places.nodes.size());
     proto::PartitionLayout& row = reused_row();
     row.set_version(places.version);

@@ -17,7 +17,7 @@
 namespace hamster::meta {
 
 // One partition of the layout. Slot i is on the disk nodes[i].
-struct PartitionPlaces {
+struct PartitionDisks {
     // A former disk of a slot. It may have shards that the slot's present disk has not fetched yet.
     struct Source {
         base::Slot slot;
@@ -27,7 +27,7 @@ struct PartitionPlaces {
     std::uint64_t version = 0;  // of the SetLayout that changed it last
     std::vector<base::DiskId> nodes;
     std::vector<Source> sources;
-    bool operator==(const PartitionPlaces&) const = default;
+    bool operator==(const PartitionDisks&) const = default;
 };
 
 // A live blob, by the id under which its shards are stored. Parts refer to it by `blob.logical()`
@@ -61,18 +61,18 @@ bool is_missing(const proto::Blob& blob, base::Slot slot);
 // if the shard is missing, or the blob or the partition has no such slot. A disk may belong to a
 // node that was removed, and is then unreachable. `places` must be of the blob's partition, from
 // the same view as the blob's row.
-std::vector<base::DiskId> places_of(const proto::Blob& blob, const PartitionPlaces& places,
+std::vector<base::DiskId> places_of(const proto::Blob& blob, const PartitionDisks& places,
                                     base::Slot slot, const base::NodeId& founder);
 
 // The layout that applies while there is no row: 1+0, with every partition on the founder. A
 // founder of zeros means that none is recorded yet, and all is on this node.
 proto::Layout first_layout();
-PartitionPlaces first_places(const base::NodeId& founder);
+PartitionDisks first_places(const base::NodeId& founder);
 
 // A partition's row. kCorrupt when it is not well formed: no nodes or more than a table has, a node
 // twice, more than kMaxSources, a source of no slot, twice, or that is the slot's node.
-Result<PartitionPlaces> parse_places(std::string_view row);
-std::string row_of(const PartitionPlaces& places);
+Result<PartitionDisks> parse_places(std::string_view row);
+std::string row_of(const PartitionDisks& places);
 // The row of the whole layout. kCorrupt: a geometry or a width that cannot be.
 Result<proto::Layout> parse_layout(std::string_view row);
 

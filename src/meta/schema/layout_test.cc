@@ -9,12 +9,12 @@ namespace hamster::meta {
 namespace {
 
 using namespace testing;
-using Source = PartitionPlaces::Source;
+using Source = PartitionDisks::Source;
 
 NodeId n(std::uint64_t number) { return as_id<NodeId>(node_id(number)); }
 base::Slot slot(std::uint8_t value) { return base::Slot{value}; }
 
-PartitionPlaces three() {
+PartitionDisks three() {
     return {7,
             {disk_of(1), disk_of(2), disk_of(3)},
             {{slot(1), disk_of(4)}, {slot(1), disk_of(1)}, {slot(2), disk_of(2)}}};
@@ -60,15 +60,15 @@ TEST(Layout, ABlobThatIsNotPlacedLiesWithItsHolderOrTheFounder) {
 }
 
 TEST(Layout, APartitionsRowComesBack) {
-    const PartitionPlaces places = three();
+    const PartitionDisks places = three();
     EXPECT_EQ(*parse_places(row_of(places)), places);
-    const PartitionPlaces first = first_places(n(1));
+    const PartitionDisks first = first_places(n(1));
     EXPECT_EQ(*parse_places(row_of(first)), first);
 }
 
 // Replicas read different rows in between, and must write the same bytes.
 TEST(Layout, APartitionsRowKeepsNothingOfEarlierOnes) {
-    const PartitionPlaces small{0, {disk_of(1), disk_of(2)}, {{slot(0), disk_of(3)}}};
+    const PartitionDisks small{0, {disk_of(1), disk_of(2)}, {{slot(0), disk_of(3)}}};
     proto::PartitionLayout fresh;
     fresh.add_nodes(node_id(1));
     fresh.add_nodes(node_id(2));

@@ -30,7 +30,7 @@ inline constexpr std::uint32_t kVersionsFrom = 4;
 inline constexpr std::uint32_t kListsGarbageFrom = 4;
 // From this level on, objects can expire.
 inline constexpr std::uint32_t kExpiresFrom = 5;
-// From this level on, object locks expire by a clock of their own (steady_time.h).
+// From this level on, object locks expire by a clock of their own (lock_clock.h).
 inline constexpr std::uint32_t kCountsLockTimeFrom = 5;
 // From this level on, bodies can be encrypted.
 inline constexpr std::uint32_t kEncryptsFrom = 5;

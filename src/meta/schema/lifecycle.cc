@@ -122,8 +122,8 @@ bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
     });
 }
 
-std::vector<std::uint64_t> noncurrent_looks(const proto::Lifecycle& rules, std::string_view key,
-                                            std::uint64_t since_ms) {
+std::vector<std::uint64_t> noncurrent_check_times(const proto::Lifecycle& rules,
+                                                  std::string_view key, std::uint64_t since_ms) {
     std::vector<std::uint64_t> out;
     for (const Rule& rule : rules.rules()) {
         if (!rule.is_enabled() || !ends_noncurrent(rule) || !key.starts_with(rule.prefix())) {

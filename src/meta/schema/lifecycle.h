@@ -48,8 +48,8 @@ bool meets_another_rule(const proto::Lifecycle& rules, std::string_view key,
 
 // Returns the times at which to check a key that has a version which is noncurrent since
 // `since_ms`, whatever that version's attributes are.
-std::vector<std::uint64_t> noncurrent_looks(const proto::Lifecycle& rules, std::string_view key,
-                                            std::uint64_t since_ms);
+std::vector<std::uint64_t> noncurrent_check_times(const proto::Lifecycle& rules,
+                                                  std::string_view key, std::uint64_t since_ms);
 // Returns the time such that versions of the key which became noncurrent then or earlier may have
 // expired by `now_ms`.
 std::optional<std::uint64_t> noncurrent_until(const proto::Lifecycle& rules, std::string_view key,
@@ -61,7 +61,7 @@ std::size_t most_kept(const proto::Lifecycle& rules);
 std::uint64_t next_midnight(const proto::Lifecycle& rules, std::uint64_t ms);
 // The prefix common to all keys that an enabled rule may select; nullopt if there is no such rule.
 std::optional<std::string> common_prefix(const proto::Lifecycle& rules);
-// The time by which objects expire. It is at most a day ahead of lock time (steady_time.h), so that
+// The time by which objects expire. It is at most a day ahead of lock time (lock_clock.h), so that
 // clocks that jump forward expire little.
 std::uint64_t expiry_time(std::uint64_t stamp_ms, std::uint64_t lock_ms);
 // Within the limits that apply counts on.

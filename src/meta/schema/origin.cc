@@ -130,7 +130,7 @@ bool is_same_version(const proto::Version& here, const proto::Foreign& foreign,
     return !is_imported_null || here.modified_ms() / 1000 == foreign.modified_ms() / 1000;
 }
 
-VersionId place_for(const PlaceWish& wish) {
+VersionId place_for(const PlaceHint& wish) {
     PlaceNumber place = number_of_place(wish.by_date) | 1U;
     const PlaceNumber low = wish.older ? number_of_place(*wish.older) : 0;
     const PlaceNumber high = wish.newer ? number_of_place(*wish.newer) : ~PlaceNumber{0};
@@ -141,7 +141,7 @@ VersionId place_for(const PlaceWish& wish) {
     return foreign_place(std::min(place, number_of_place(wish.latest)));
 }
 
-VersionId roomy_place_for(const PlaceWish& wish, const VersionId& below) {
+VersionId spaced_place_for(const PlaceHint& wish, const VersionId& below) {
     PlaceNumber place = number_of_place(wish.by_date) | 1U;
     const PlaceNumber latest = number_of_place(wish.latest) | 1U;
     const PlaceNumber low = wish.older ? number_of_place(*wish.older) : 0;

@@ -55,7 +55,7 @@ bool is_valid(const proto::Foreign& foreign);
 bool is_same_version(const proto::Version& here, const proto::Foreign& foreign, std::uint64_t size);
 
 // What is known about where a foreign version belongs among the versions of its key.
-struct PlaceWish {
+struct PlaceHint {
     base::VersionId by_date;                    // commit_order_id() of its date
     base::VersionId latest;                     // and of now
     std::optional<base::VersionId> older = {};  // the places of its neighbours, if they are here
@@ -63,10 +63,10 @@ struct PlaceWish {
 };
 // Chooses a place: between the neighbours if there is one free, and below all versions that are
 // created later. Apply uses it, so every release must compute the same.
-base::VersionId place_for(const PlaceWish& wish);
+base::VersionId place_for(const PlaceHint& wish);
 // The same for an import: it leaves room for versions that a later import fits in. `below`: the
 // next place in use below `wish.newer`.
-base::VersionId roomy_place_for(const PlaceWish& wish, const base::VersionId& below);
+base::VersionId spaced_place_for(const PlaceHint& wish, const base::VersionId& below);
 // The next place below it, if that one is taken.
 base::VersionId place_below(const base::VersionId& place);
 

@@ -29,17 +29,17 @@ proto::Usage usage_of(const proto::BucketCounters& counters) {
     return usage;
 }
 
-Stock stock_of(const proto::Usage& usage) {
+UsageAmount amount_of(const proto::Usage& usage) {
     return {usage.bytes(), excess_of(usage.versions(), usage.markers())};
 }
 
-Stock growth_of(const Stock& before, const Stock& after) {
+UsageAmount growth_of(const UsageAmount& before, const UsageAmount& after) {
     return {excess_of(after.bytes, before.bytes), excess_of(after.objects, before.objects)};
 }
 
 // It does not say how much is used: who may write to a bucket need not know its owner's other ones.
-std::optional<std::string> quota_refusal(QuotaOf of, const proto::Quota& quota, const Stock& used,
-                                         const Stock& growth) {
+std::optional<std::string> quota_refusal(QuotaOf of, const proto::Quota& quota,
+                                         const UsageAmount& used, const UsageAmount& growth) {
     const bool is_of_bucket = of == QuotaOf::kBucket;
     const auto text = [is_of_bucket](std::uint64_t limit, const char* unit, std::uint64_t more,
                                      const char* remedy) {

@@ -25,17 +25,17 @@ proto::Usage usage_of(const proto::BucketCounters& counters);
 
 // The amounts that quotas limit. Every version with data counts as an object, also a noncurrent
 // one. A delete marker does not, so that no delete makes a bucket larger.
-struct Stock {
+struct UsageAmount {
     std::uint64_t bytes = 0;
     std::uint64_t objects = 0;
-    bool operator==(const Stock&) const = default;
+    bool operator==(const UsageAmount&) const = default;
 };
-Stock stock_of(const proto::Usage& usage);
+UsageAmount amount_of(const proto::Usage& usage);
 // By how much `after` is more than `before`; 0 where it is not.
-Stock growth_of(const Stock& before, const Stock& after);
+UsageAmount growth_of(const UsageAmount& before, const UsageAmount& after);
 
 // What the client is told if `growth` on top of `used` exceeds the quota. nullopt: it does not.
-std::optional<std::string> quota_refusal(QuotaOf of, const proto::Quota& quota, const Stock& used,
-                                         const Stock& growth);
+std::optional<std::string> quota_refusal(QuotaOf of, const proto::Quota& quota,
+                                         const UsageAmount& used, const UsageAmount& growth);
 
 }  // namespace hamster::meta

@@ -7,12 +7,12 @@
 
 namespace hamster::meta {
 
-std::uint64_t mark_of_pairing(std::string_view pairing) {
+std::uint64_t hash_of_pairing(std::string_view pairing) {
     return pairing.size() == 16 ? base::xxh3_64(base::as_bytes(pairing)) | 1U : 0;
 }
 
 std::uint64_t followed_pairing(const proto::Site& site) {
-    return is_second_site(site) ? mark_of_pairing(site.pairing()) : 0;
+    return is_second_site(site) ? hash_of_pairing(site.pairing()) : 0;
 }
 
 std::string_view why_read_only(const proto::Site& site) {
@@ -33,7 +33,7 @@ std::uint64_t wanted_site_link(const proto::Site& site, const proto::Bucket& buc
     const bool sends = (is_first_site(site) || has_stepped_down(site)) && !site.peer().empty();
     const bool follows =
         bucket.versioning() == proto::VERSIONING_ENABLED && !is_left_out(site, bucket.name());
-    return sends && follows ? mark_of_pairing(site.pairing()) : 0;
+    return sends && follows ? hash_of_pairing(site.pairing()) : 0;
 }
 
 const proto::Replication::Rule* site_rule_of(const proto::Replication& rules) {

@@ -27,7 +27,7 @@ inline constexpr std::uint32_t kWithheldMarker = 1U << 4U;
 inline constexpr std::uint32_t kWithheldOverOwnTags = 1U << 5U;
 
 // Returns the hash of a pairing's id, which is what rows store. 0 only if `pairing` is not an id.
-std::uint64_t mark_of_pairing(std::string_view pairing);
+std::uint64_t hash_of_pairing(std::string_view pairing);
 // The hash of the pairing in which this cluster is the second site; 0 if there is none.
 std::uint64_t followed_pairing(const proto::Site& site);
 // The hash of the pairing whose Withheld rows count. They outlast it, until this cluster is a

@@ -88,7 +88,7 @@ Result<bool> TableCheck::scan() {
     }
     TRY(it_->status());
     if (whole_) check_.set_sum(sum_);
-    TRY(check_.verdict_on(*rows_));
+    TRY(check_.verify_against_source(*rows_));
     return true;
 }
 

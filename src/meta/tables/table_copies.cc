@@ -27,7 +27,7 @@ struct TableSource {
 
 // Answers its checksum. Unless `to` is empty, a durable copy is written there.
 Task<Result<std::uint64_t>> read_table(runtime::World* world, TableSource from, std::string to,
-                                       Pace pace) {
+                                       CheckpointThrottle pace) {
     CO_TRY_ASSIGN(TableInput input, co_await TableInput::open(from.disk, from.path, from.bytes));
     Result<TableOutput> output;
     if (!to.empty()) output = co_await TableOutput::create(&world->disk, to, from.bytes);
@@ -46,7 +46,7 @@ Task<Result<std::uint64_t>> read_table(runtime::World* world, TableSource from, 
 }
 
 Task<Result<void>> expect_table(runtime::World* world, TableSource from, std::string to,
-                                std::uint64_t checksum, Pace pace) {
+                                std::uint64_t checksum, CheckpointThrottle pace) {
     CO_TRY_ASSIGN(auto found, co_await read_table(world, from, std::move(to), pace));
     if (found != checksum) co_return fail(Code::kCorrupt, from.path + " is damaged");
     co_return Result<void>{};
@@ -54,7 +54,7 @@ Task<Result<void>> expect_table(runtime::World* world, TableSource from, std::st
 
 class TableCopier {
   public:
-    TableCopier(runtime::World* world, std::string dir, CopyPlan plan, Pace pace)
+    TableCopier(runtime::World* world, std::string dir, CopyPlan plan, CheckpointThrottle pace)
         : world_(world), dir_(std::move(dir)), plan_(std::move(plan)), pace_(pace) {
         if (!plan_.replaced) return;
         for (const auto& table : plan_.replaced->tables()) known_[table.id()] = table.checksum();
@@ -114,7 +114,7 @@ class TableCopier {
         TableCheck check(placed_copies(&world_->disk, dir_, out->list), std::move(written),
                          std::move(whole));
         const auto step = [&check] { return check.step(); };
-        Pace pace = pace_;
+        CheckpointThrottle pace = pace_;
         pace.rest = 0;  // its threads make way by themselves, and the log grows meanwhile
         for (bool is_whole = false; !is_whole;) {
             CO_TRY_ASSIGN(is_whole, co_await runtime::run_blocking(&world_->pool, step,
@@ -133,7 +133,7 @@ class TableCopier {
     runtime::World* world_;
     const std::string dir_;
     const CopyPlan plan_;
-    const Pace pace_;
+    const CheckpointThrottle pace_;
     std::map<std::uint64_t, std::uint64_t> known_;  // checksums by id
 };
 
@@ -164,7 +164,7 @@ kv::PlacedTables placed_copies(runtime::Disk* disk, const std::string& dir,
 
 Task<Result<CopiedTables>> copy_tables(runtime::World* world, std::string dir,
                                        std::shared_ptr<const PinnedTables> from, CopyPlan plan,
-                                       Pace pace) {
+                                       CheckpointThrottle pace) {
     TableCopier copier(world, std::move(dir), std::move(plan), pace);
     auto copied = co_await copier.run(from);
     if (!copied) co_await examine_original(world, from, copied.error(), pace.is_over);
@@ -180,7 +180,7 @@ Task<Result<void>> find_copies(runtime::Disk* disk, std::string dir, const proto
 }
 
 Task<Result<void>> verify_copy(runtime::World* world, runtime::Disk* disk, std::string path,
-                               Pace pace) {
+                               CheckpointThrottle pace) {
     CO_TRY_ASSIGN(auto opened, co_await disk->open(path, runtime::Disk::Mode::kRead));
     CO_TRY_ASSIGN(const std::uint64_t bytes, opened->size());
     const TableSource copy{disk, path, bytes};
@@ -195,7 +195,7 @@ Task<Result<void>> restore_copies(runtime::World* world, runtime::Disk* disk, st
     for (const proto::TableList::Table& table : list->tables()) {
         const TableSource copy{disk, dir + copy_name(list->side(), table), table.bytes()};
         const std::string to = store + "/" + kv::table_name(table.number());
-        CO_TRY(co_await expect_table(world, copy, to, table.checksum(), Pace()));
+        CO_TRY(co_await expect_table(world, copy, to, table.checksum(), CheckpointThrottle()));
     }
     co_return co_await kv::write_manifest(&world->disk, store, list->manifest());
 }

@@ -36,14 +36,14 @@ struct CopiedTables {
 // On success, the copies are durable and verified to be complete. Errors as write_checkpoint()'s.
 runtime::Task<Result<CopiedTables>> copy_tables(runtime::World* world, std::string dir,
                                                 std::shared_ptr<const PinnedTables> from,
-                                                CopyPlan plan, Pace pace);
+                                                CopyPlan plan, CheckpointThrottle pace);
 
 // Checks that all copies exist with the right sizes; else kCorrupt. `list` must outlive the task.
 runtime::Task<Result<void>> find_copies(runtime::Disk* disk, std::string dir,
                                         const proto::TableList* list);
 // Reads one, and compares it with the checksum in its name. kCorrupt.
 runtime::Task<Result<void>> verify_copy(runtime::World* world, runtime::Disk* disk,
-                                        std::string path, Pace pace = {});
+                                        std::string path, CheckpointThrottle pace = {});
 // Builds a store from the copies, in the directory `store` on the disk of `world`.
 runtime::Task<Result<void>> restore_copies(runtime::World* world, runtime::Disk* disk,
                                            std::string dir, SharedTableList list,

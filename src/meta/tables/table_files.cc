@@ -7,15 +7,15 @@
 #include "base/log.h"
 #include "meta/recovery/checkpoint_file.h"
 #include "meta/tables/table_check.h"
-#include "wal/patient_read.h"
+#include "wal/retrying_read.h"
 
 namespace hamster::meta {
 
 using runtime::Task;
 
 // A damaged store may still have all its rows.
-bool goes_as_tables(runtime::Disk* disk, const std::string& dir, const kv::Store& store,
-                    const GroupOptions& options) {
+bool is_copied_as_tables(runtime::Disk* disk, const std::string& dir, const kv::Store& store,
+                         const GroupOptions& options) {
     if (disk->real_path(dir).empty() || store.is_damaged() ||
         store.disk_bytes() < options.tables_from_bytes) {
         return false;
@@ -126,8 +126,8 @@ Task<Result<TableInput>> TableInput::open(runtime::Disk* disk, std::string path,
 Task<Result<std::string>> TableInput::read(std::uint64_t offset, std::uint64_t most) {
     HAMSTER_ASSERT(offset < bytes_, offset, bytes_);
     std::string piece(std::min(most, bytes_ - offset), '\0');
-    auto got =
-        co_await wal::read_patiently(file_.get(), offset, std::as_writable_bytes(std::span(piece)));
+    auto got = co_await wal::read_with_retries(file_.get(), offset,
+                                               std::as_writable_bytes(std::span(piece)));
     if (got == piece.size()) co_return piece;
     if (!got && got.error().code != Code::kIo) co_return fail(std::move(got).error(), path_);
     co_return fail(Code::kCorrupt, fmt::format("{} cannot be read at offset {}", path_, offset));

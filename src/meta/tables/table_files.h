@@ -19,8 +19,8 @@ struct PinnedTables {
 };
 
 // Whether the store is to be copied as table files. Otherwise it is copied row by row.
-bool goes_as_tables(runtime::Disk* disk, const std::string& dir, const kv::Store& store,
-                    const GroupOptions& options);
+bool is_copied_as_tables(runtime::Disk* disk, const std::string& dir, const kv::Store& store,
+                         const GroupOptions& options);
 // As take_snapshot(), with `tables` in place of `rows`. It has at least what was applied before the
 // call. `dir` is that of `store`.
 runtime::Task<Result<OutgoingSnapshot>> take_tables(runtime::World* world,

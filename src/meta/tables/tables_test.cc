@@ -295,8 +295,9 @@ TEST(Tables, WaitForTheirLevel) {
             proto::Level level;
             level.set_level(number);
             shelf->set(system_row("level"), level.SerializeAsString());
-            EXPECT_EQ(goes_as_tables(&shelf->world->disk, "meta/store", *shelf->store, options),
-                      number == kScalesFrom);
+            EXPECT_EQ(
+                is_copied_as_tables(&shelf->world->disk, "meta/store", *shelf->store, options),
+                number == kScalesFrom);
         }
         co_return;
     });

@@ -78,7 +78,7 @@ class FeedReplay {
         record.set_retention(version.retention().mode());
         record.set_retain_until_ms(version.retention().until_ms());
         record.set_legal_hold(version.legal_hold());
-        make_regular(&record);
+        normalize_record(&record);
         state.versions[place_of(record)] =
             facts_of(record, version.delete_marker(), record.time_ms());
     }
@@ -89,7 +89,7 @@ class FeedReplay {
         for (const proto::Bucket& bucket : buckets) {
             Record record;
             record.set_bucket(bucket.name());
-            make_regular(&record);
+            normalize_record(&record);
             const bool is_enabled = bucket.versioning() == proto::VERSIONING_ENABLED;
             Bucket& one = state.buckets[bucket.bucket_id()];
             one.name = record.bucket();

@@ -48,7 +48,7 @@ class LayoutTest : public ::testing::Test {
     // The command is taken for an old one, and changes nothing.
     void ignored(const Command& command) { refused(command, Answer::OK); }
     proto::Layout layout() { return *replica_.view().layout(); }
-    PartitionPlaces places(std::uint16_t partition = 0) {
+    PartitionDisks places(std::uint16_t partition = 0) {
         return *replica_.view().places(partition);
     }
     proto::Blob blob(const std::string& id) {

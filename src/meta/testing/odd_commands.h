@@ -136,8 +136,8 @@ class OddCommands {
         const auto links = all_links(view).value_or(std::vector<proto::Link>());
         const proto::Link link =
             links.empty() ? proto::Link() : links[usage_dice_.below(links.size())];
-        const auto owed =
-            owed_in_turn(view, link, Lane::kWaiting, 0, 3).value_or(std::vector<OwedEntry>());
+        const auto owed = pending_in_queue_order(view, link, QueueKind::kWaiting, 0, 3)
+                              .value_or(std::vector<PendingEntry>());
         const auto outcome = static_cast<proto::SettleCopies::Outcome>(usage_dice_.below(4));
         const std::array commands{raise_level(kTransfersFrom, {1, 2, 3, 4, 5}),
                                   put_remote("far"),

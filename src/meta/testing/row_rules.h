@@ -12,7 +12,7 @@
 #include "base/encoding.h"
 #include "base/partitions.h"
 #include "kv/store.h"
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/disks.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
@@ -208,7 +208,7 @@ class RowRules {
     void take_node(const std::string& row, const proto::Node& node) {
         require(node.node_id() == row, "a node's row", row);
         names_[node.name()] = row;
-        require(!flaw_of_disks(node), "the disks of", row);
+        require(!disks_error(node), "the disks of", row);
         for (const proto::Disk& disk : disks_of(node)) {
             require(disk_ids_.insert(disk.disk_id()).second, "a disk of two nodes", disk.disk_id());
         }
@@ -363,7 +363,7 @@ class RowRules {
     std::map<std::string, std::string> aliases_;
     std::map<std::string, proto::GeometryCount> geometries_;
     Counts held_;
-    std::map<std::string, PartitionPlaces> places_;
+    std::map<std::string, PartitionDisks> places_;
     std::optional<proto::Layout> layout_;
     std::string counted_;
     std::optional<proto::Trust> trust_;

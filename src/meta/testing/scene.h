@@ -660,7 +660,7 @@ class BareReplica {
             command.set_request_id(std::string(mint_request_id(now, salt).view()));
         }
         last = command;
-        Staging staging(*store_);
+        WriteBuffer staging(*store_);
         auto answer = meta::apply(staging, base::LogIndex{++index_}, command);
         EXPECT_TRUE(answer) << answer.error().context;
         EXPECT_TRUE(staging.write());
@@ -675,7 +675,7 @@ class BareReplica {
         entry.set_index(index_);
         entry.set_kind(proto::Entry::CONFIGURATION);
         entry.set_payload(members.SerializeAsString());
-        Staging staging(*store_);
+        WriteBuffer staging(*store_);
         EXPECT_TRUE(apply_entry(staging, entry, {}));
         EXPECT_TRUE(staging.write());
     }

@@ -75,11 +75,11 @@ inline Command sweep_link(std::uint64_t link, std::uint32_t limit) {
     command.mutable_sweep_link()->set_limit(limit);
     return command;
 }
-inline Command settle_copies(std::uint64_t link, const std::vector<OwedEntry>& entries,
+inline Command settle_copies(std::uint64_t link, const std::vector<PendingEntry>& entries,
                              proto::SettleCopies::Outcome outcome = proto::SettleCopies::DONE) {
     Command command;
     command.mutable_settle_copies()->set_link(link);
-    for (const OwedEntry& entry : entries) {
+    for (const PendingEntry& entry : entries) {
         auto& item = *command.mutable_settle_copies()->add_items();
         item.set_key(entry.key);
         item.set_place(entry.place);

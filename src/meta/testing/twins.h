@@ -99,19 +99,19 @@ class Twins {
     struct One {
         kv::ScanFaults faults;
         std::unique_ptr<kv::Store> store;
-        std::unique_ptr<Staging> staging;
+        std::unique_ptr<WriteBuffer> staging;
     };
     static runtime::Task<void> open(runtime::World* world, One* one) {
         const kv::Options options{.scan_faults = &one->faults};
         auto store = co_await kv::open(world, "store", options);
         HAMSTER_ASSERT(store.has_value());
         one->store = std::move(*store);
-        one->staging = std::make_unique<Staging>(*one->store);
+        one->staging = std::make_unique<WriteBuffer>(*one->store);
     }
     static std::string hex(std::string_view row) { return base::hex_encode(base::as_bytes(row)); }
     static Result<proto::Answer> apply_warm_or_cold(One& one, const proto::Entry& entry) {
         {
-            const kv::WarmOnly attempt;
+            const kv::NonBlockingReads attempt;
             auto answer = apply_entry(*one.staging, entry);
             if (!attempt.was_cold()) return answer;
             HAMSTER_ASSERT(!answer, entry.index());

@@ -3,8 +3,8 @@
 #include <set>
 #include <string>
 
-#include "meta/schema/following.h"
 #include "meta/schema/level.h"
+#include "meta/schema/site_settings.h"
 
 namespace hamster::meta {
 

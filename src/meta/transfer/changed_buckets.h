@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "proto/transfer.pb.h"
 
 namespace hamster::meta {

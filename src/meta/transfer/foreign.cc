@@ -13,8 +13,8 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/transfer/freshness.h"
 #include "meta/transfer/from_site.h"
-#include "meta/transfer/news.h"
 #include "meta/transfer/site_order.h"
 #include "meta/view/view.h"
 
@@ -49,8 +49,8 @@ Answer refuse_replicas() {
 }
 
 // Returns a refusal if a version with the same name exists and cannot be replaced.
-Result<std::optional<Answer>> judge_namesake(const Txn& txn, const ForeignKey& at,
-                                             const proto::Foreign& foreign, std::uint64_t size) {
+Result<std::optional<Answer>> check_same_name(const Txn& txn, const ForeignTarget& at,
+                                              const proto::Foreign& foreign, std::uint64_t size) {
     const VersionId name = name_of_origin(foreign.origin().version());
     TRY_ASSIGN(const auto here, load_named(txn, at.bucket, at.key, name));
     if (!here) return std::nullopt;
@@ -66,7 +66,7 @@ Result<std::optional<Answer>> judge_namesake(const Txn& txn, const ForeignKey& a
 
 // The first that is here, and lies above `floor`.
 Result<std::optional<VersionId>> place_of_first(
-    const Txn& txn, const ForeignKey& at,
+    const Txn& txn, const ForeignTarget& at,
     const google::protobuf::RepeatedPtrField<std::string>& names,
     const std::optional<VersionId>& floor) {
     for (int i = 0; i < std::min(names.size(), kMostNames); ++i) {
@@ -117,8 +117,8 @@ bool was_made_just_after(const proto::Version& here, const proto::Foreign& forei
 // A sweep sends newer versions before older ones, and the neighbours may come last. If the sender's
 // clock is ahead, each version is placed by its arrival, so replicas with a later date can lie
 // below the requested place. The request is then moved below them.
-Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
-                                       const proto::Foreign& foreign, PlaceWish wish) {
+Result<PlaceHint> below_later_replicas(const Txn& txn, const ForeignTarget& at,
+                                       const proto::Foreign& foreign, PlaceHint wish) {
     const std::string end = after_prefix(version_prefix(at.bucket, at.key));
     std::string from = version_row(at.bucket, at.key, place_for(wish));
     const std::optional<VersionId> neighbour = wish.older;
@@ -150,7 +150,7 @@ Result<PlaceWish> below_later_replicas(const Txn& txn, const ForeignKey& at,
 
 // An import that fetches what an earlier run has left out may not know the next older version that
 // is here. It lies directly below `newer`.
-Result<std::optional<VersionId>> floor_below(const Txn& txn, const ForeignKey& at,
+Result<std::optional<VersionId>> floor_below(const Txn& txn, const ForeignTarget& at,
                                              const proto::Foreign& foreign,
                                              const VersionId& newer) {
     TRY_ASSIGN(const auto rows, txn.scan(version_row(at.bucket, at.key, newer) + '\0',
@@ -172,7 +172,8 @@ std::uint64_t exact_date_ms(const proto::Foreign& foreign) {
 }
 
 // Zero: there is none.
-Result<VersionId> place_in_use_below(const Txn& txn, const ForeignKey& at, const VersionId& place,
+Result<VersionId> place_in_use_below(const Txn& txn, const ForeignTarget& at,
+                                     const VersionId& place,
                                      const std::optional<proto::Version>& null) {
     TRY_ASSIGN(const auto rows, txn.scan(version_row(at.bucket, at.key, place) + '\0',
                                          after_prefix(version_prefix(at.bucket, at.key)), 1));
@@ -185,7 +186,7 @@ Result<VersionId> place_in_use_below(const Txn& txn, const ForeignKey& at, const
     return VersionId::from_bytes(below).value_or(VersionId{});
 }
 
-Result<VersionId> place_of_imported(const Txn& txn, const ForeignKey& at, PlaceWish wish,
+Result<VersionId> place_of_imported(const Txn& txn, const ForeignTarget& at, PlaceHint wish,
                                     const std::optional<proto::Version>& null) {
     // Spreads versions of one date. In the present millisecond, the room above is the clients'.
     const std::uint64_t date_ms = uuid_ms(wish.by_date.view());
@@ -197,17 +198,17 @@ Result<VersionId> place_of_imported(const Txn& txn, const ForeignKey& at, PlaceW
     if (wish.newer) {
         TRY_ASSIGN(below, place_in_use_below(txn, at, *wish.newer, null));
     }
-    return roomy_place_for(wish, below);
+    return spaced_place_for(wish, below);
 }
 
 // nullopt: there is no room.
-Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at,
+Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignTarget& at,
                                             const proto::Foreign& foreign) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     const std::uint64_t date_ms =
         level < kHasSitesFrom ? foreign.modified_ms() : exact_date_ms(foreign);
     const std::uint64_t stamp_ms = std::min(txn.dates().stamp_of(date_ms), txn.stamp_ms());
-    PlaceWish wish{.by_date = commit_order_id(stamp_ms, txn.index()),
+    PlaceHint wish{.by_date = commit_order_id(stamp_ms, txn.index()),
                    .latest = commit_order_id(txn.stamp_ms(), txn.index())};
     TRY_ASSIGN(wish.older, place_of_neighbour(txn, at, foreign.older()));
     if (!wish.older) {
@@ -238,7 +239,7 @@ Result<std::optional<VersionId>> free_place(const Txn& txn, const ForeignKey& at
     return first_free_place(txn, at, place);
 }
 
-Result<void> note_foreign_id(Txn& txn, const ForeignKey& at) {
+Result<void> note_foreign_id(Txn& txn, const ForeignTarget& at) {
     TRY_ASSIGN(auto rows, load_bucket(txn, at.bucket));
     if (!rows) return Txn::contradiction(bucket_counters_row(at.bucket));
     rows->bucket.set_has_foreign_ids(true);
@@ -252,7 +253,7 @@ class ForeignFollower {
   public:
     // Both outlive it.
     ForeignFollower(Txn* txn, const proto::FollowForeign* command, const BucketId& bucket,
-                    proto::Version here, const Followable& followable)
+                    proto::Version here, const AllowedChanges& followable)
         : txn_(txn),
           command_(command),
           bucket_(bucket),
@@ -260,7 +261,7 @@ class ForeignFollower {
           terms_(followable.terms),
           news_(followable.news) {}
 
-    Answered run() {
+    CommandResult run() {
         TRY(note_sender());
         TRY(follow_tags());
         TRY(follow_retention());
@@ -289,7 +290,7 @@ class ForeignFollower {
         const auto id = VersionId::from_bytes(here_.version_id());
         if (!id) return Txn::contradiction(version_row(bucket_, command_->key(), name_of(here_)));
         proto::Version noted = here_;
-        note_news(command_->foreign(), command_->retention(), &noted);
+        record_sender_state(command_->foreign(), command_->retention(), &noted);
         txn_->put(version_row(bucket_, command_->key(), *id), noted);
         return {};
     }
@@ -325,7 +326,7 @@ class ForeignFollower {
             version.clear_retention();
             // Now a shorter one is no news any more, and neither is any before it.
             if (!command_->foreign().as_of().empty())
-                note_news(command_->foreign(), command_->retention(), &version);
+                record_sender_state(command_->foreign(), command_->retention(), &version);
             if (wanted == nullptr) return;
             *version.mutable_retention() = *wanted;
             version.mutable_retention()->set_since_ms(since_ms);
@@ -360,13 +361,13 @@ class ForeignFollower {
     const BucketId bucket_;
     const proto::Version here_;  // as it was before
     const proto::Replicas terms_;
-    const News news_;
+    const Freshness news_;
     Answer answer_;
 };
 
 }  // namespace
 
-Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
+Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignTarget& at,
                                                     const std::string& name) {
     const auto id = VersionId::from_bytes(name);
     if (!id) return std::nullopt;
@@ -376,7 +377,7 @@ Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const Foreig
     return VersionId::from_bytes(place_of(*version));
 }
 
-Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignKey& at,
+Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignTarget& at,
                                                   VersionId place) {
     TRY_ASSIGN(const auto null, txn.load<proto::Version>(version_row(at.bucket, at.key, {})));
     for (int tried = 0; tried < kMostPlacesTried; ++tried) {
@@ -387,8 +388,8 @@ Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignK
     return std::nullopt;
 }
 
-Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
-                     const proto::Foreign& foreign) {
+CommandResult add_foreign(Txn& txn, const ForeignTarget& at, proto::Version version,
+                          const proto::Foreign& foreign) {
     const bool is_bare = version.parts().empty() && !version.has_retention() &&
                          version.legal_hold() == proto::LEGAL_HOLD_NEVER && foreign.etag().empty();
     if (!is_valid(foreign) || (version.delete_marker() ? !is_bare : foreign.etag().empty())) {
@@ -399,8 +400,8 @@ Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     return place_foreign(txn, at, std::move(version), foreign, false);
 }
 
-Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
-                       const proto::Foreign& foreign, bool is_accepted) {
+CommandResult place_foreign(Txn& txn, const ForeignTarget& at, proto::Version version,
+                            const proto::Foreign& foreign, bool is_accepted) {
     const std::string& id = foreign.origin().version();
     if (at.counters.versioning() == proto::VERSIONING_NEVER &&
         (!id.empty() || version.delete_marker())) {
@@ -408,7 +409,7 @@ Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     }
     TRY_ASSIGN(const auto unreachable, judge_new_key(txn, at.key));
     if (unreachable) return *unreachable;
-    TRY_ASSIGN(const auto refusal, judge_namesake(txn, at, foreign, version.size()));
+    TRY_ASSIGN(const auto refusal, check_same_name(txn, at, foreign, version.size()));
     if (refusal) return *refusal;
     TRY_ASSIGN(const auto place, free_place(txn, at, foreign));
     if (!place) return refuse(Answer::INVALID_REQUEST, "too many versions have the same date");
@@ -423,7 +424,7 @@ Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
         if (!enters) return Answer{};
     }
     *version.mutable_origin() = foreign.origin();
-    note_news(foreign, version.retention(), &version);
+    record_sender_state(foreign, version.retention(), &version);
     if (!comes_by_import(foreign)) version.set_arrived_ms(txn.stamp_ms());
     version.set_modified_ms(foreign.modified_ms());
     version.set_etag(foreign.etag());
@@ -438,7 +439,7 @@ Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
     return at.versions.insert(std::move(version), *place, is_current);
 }
 
-Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
+CommandResult apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     const proto::Foreign& foreign = command.foreign();
     if (!bucket || command.key().empty() || command.key().size() > kMaxKeyBytes ||
@@ -469,12 +470,12 @@ Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command) {
         TRY(follow_order(txn, *bucket, command.key(), foreign));
         return answer;
     }
-    const Followable followable{std::move(*terms), news_of(*here, foreign)};
+    const AllowedChanges followable{std::move(*terms), freshness_of(*here, foreign)};
     return follow_version(txn, *bucket, command, std::move(*here), followable);
 }
 
-Answered follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
-                        proto::Version here, const Followable& followable) {
+CommandResult follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
+                             proto::Version here, const AllowedChanges& followable) {
     return ForeignFollower(&txn, &command, bucket, std::move(here), followable).run();
 }
 

@@ -9,13 +9,13 @@
 #include <string>
 
 #include "meta/apply/key_versions.h"
-#include "meta/transfer/news.h"
+#include "meta/transfer/freshness.h"
 
 namespace hamster::meta {
 
 // The key that a foreign version is added to. All referenced objects outlive the call, and the
 // caller stores the counters.
-struct ForeignKey {
+struct ForeignTarget {
     const BucketId& bucket;
     const std::string& key;
     proto::BucketCounters& counters;
@@ -23,30 +23,30 @@ struct ForeignKey {
 };
 // Adds a version whose blob references were already taken. Returns the answer of a PUT, or a
 // refusal.
-Answered add_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
-                     const proto::Foreign& foreign);
+CommandResult add_foreign(Txn& txn, const ForeignTarget& at, proto::Version version,
+                          const proto::Foreign& foreign);
 
-Answered apply_follow_foreign(Txn& txn, const proto::FollowForeign& command);
+CommandResult apply_follow_foreign(Txn& txn, const proto::FollowForeign& command);
 
 // place_foreign() and follow_version() are the second halves of the two functions above, for
 // commands that are already validated and permitted. `is_accepted`: the operator has consented to
 // this very change (from_site.h).
-Answered place_foreign(Txn& txn, const ForeignKey& at, proto::Version version,
-                       const proto::Foreign& foreign, bool is_accepted);
+CommandResult place_foreign(Txn& txn, const ForeignTarget& at, proto::Version version,
+                            const proto::Foreign& foreign, bool is_accepted);
 // Which tags and locks of the local version the sender may change or weaken.
-struct Followable {
+struct AllowedChanges {
     proto::Replicas terms;
-    News news;
+    Freshness news;
 };
-Answered follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
-                        proto::Version here, const Followable& followable);
+CommandResult follow_version(Txn& txn, const BucketId& bucket, const proto::FollowForeign& command,
+                             proto::Version here, const AllowedChanges& followable);
 
 // Returns the sort position, among the versions of the key, of the version that the other store
 // calls `name`; nullopt if it is not here.
-Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignKey& at,
+Result<std::optional<VersionId>> place_of_neighbour(const Txn& txn, const ForeignTarget& at,
                                                     const std::string& name);
 // Returns the position `place`, or the nearest free one below it; nullopt if none is free.
-Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignKey& at,
+Result<std::optional<VersionId>> first_free_place(const Txn& txn, const ForeignTarget& at,
                                                   VersionId place);
 
 }  // namespace hamster::meta

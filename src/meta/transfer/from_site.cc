@@ -47,10 +47,11 @@ Result<void> share(Txn& txn, const BucketId& bucket, const proto::FollowForeign&
     return put_counters(txn, bucket, *counters);
 }
 
-Answered follow_acl(Txn& txn, const proto::FollowForeign& change, const proto::Version& here,
-                    std::uint32_t kinds, Answer answer) {
+CommandResult follow_acl(Txn& txn, const proto::FollowForeign& change, const proto::Version& here,
+                         std::uint32_t kinds, Answer answer) {
     proto::PutObjectAcl put;
-    *put.mutable_acl() = harmless_acl(here.acl(), change.foreign().site().acl(), kinds);
+    *put.mutable_acl() =
+        acl_without_withheld_grants(here.acl(), change.foreign().site().acl(), kinds);
     if (text_of(put.acl()) == text_of(here.acl())) return answer;
     put.set_bucket_id(change.bucket_id());
     put.set_key(change.key());
@@ -60,8 +61,8 @@ Answered follow_acl(Txn& txn, const proto::FollowForeign& change, const proto::V
     return answer;
 }
 
-Answered retry_marker(Txn& txn, const BucketId& bucket, const proto::FollowForeign& change,
-                      bool is_accepted) {
+CommandResult retry_marker(Txn& txn, const BucketId& bucket, const proto::FollowForeign& change,
+                           bool is_accepted) {
     TRY_ASSIGN(auto counters, load_counters(txn, bucket));
     if (!counters) return refuse(Answer::NO_SUCH_BUCKET);
     KeyVersions versions(&txn, bucket, &change.key(), &*counters);
@@ -78,7 +79,7 @@ Answered retry_marker(Txn& txn, const BucketId& bucket, const proto::FollowForei
     }
     proto::Version marker;
     marker.set_delete_marker(true);
-    const ForeignKey at{bucket, change.key(), *counters, versions};
+    const ForeignTarget at{bucket, change.key(), *counters, versions};
     TRY_ASSIGN(Answer answer, place_foreign(txn, at, marker, change.foreign(), is_accepted));
     TRY(put_counters(txn, bucket, *counters));
     return answer;
@@ -87,7 +88,7 @@ Answered retry_marker(Txn& txn, const BucketId& bucket, const proto::FollowForei
 }  // namespace
 }  // namespace from_site
 
-Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreign& foreign,
+Result<bool> admit_from_site(Txn& txn, const ForeignTarget& at, const proto::Foreign& foreign,
                              bool is_accepted, proto::Version* version) {
     const proto::FromSite& site = foreign.site();
     version->set_pairing(site.pairing());
@@ -106,30 +107,30 @@ Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreig
         *change.mutable_tags() = version->headers().tags();
         if (version->has_retention()) *change.mutable_retention() = version->retention();
         change.set_legal_hold(version->legal_hold());
-        TRY_ASSIGN(kinds, harms_of(txn, at.bucket, *version, change));
-        *version->mutable_acl() = harmless_acl(proto::Acl(), site.acl(), kinds);
+        TRY_ASSIGN(kinds, kinds_needing_consent(txn, at.bucket, *version, change));
+        *version->mutable_acl() = acl_without_withheld_grants(proto::Acl(), site.acl(), kinds);
     } else if (!is_accepted) {
-        TRY_ASSIGN(kinds, harms_of_marker(txn, at.bucket, change));
+        TRY_ASSIGN(kinds, marker_kinds_needing_consent(txn, at.bucket, change));
     }
     TRY(withhold(txn, at.bucket, change, kinds));
     return kinds != kWithheldMarker;
 }
 
-Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
-                          proto::Version here, bool is_accepted) {
-    TRY_ASSIGN(const std::uint32_t undoing, harms_to_own_changes(txn, bucket, here, change));
+CommandResult follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
+                               proto::Version here, bool is_accepted) {
+    TRY_ASSIGN(const std::uint32_t undoing, kinds_undoing_own_changes(txn, bucket, here, change));
     TRY(from_site::share(txn, bucket, change, &here));
     if (is_outdated(here, change.foreign())) return proto::Answer{};
     std::uint32_t kinds = 0;
     if (!is_accepted && !here.delete_marker()) {
-        TRY_ASSIGN(kinds, harms_of(txn, bucket, here, change));
+        TRY_ASSIGN(kinds, kinds_needing_consent(txn, bucket, here, change));
         kinds |= undoing;
     }
     TRY(withhold(txn, bucket, change, kinds));
     if (here.delete_marker()) return proto::Answer{};
 
     TRY_ASSIGN(const proto::Site site, load_site(txn));
-    Followable followable;
+    AllowedChanges followable;
     const bool has_left = !is_second_site(site) && !site.former().empty();
     followable.terms.set_user_id(has_left ? site.former().rbegin()->pairing() : site.pairing());
     followable.terms.set_follows_unlocks((kinds & kWithheldUnlock) == 0);
@@ -142,8 +143,8 @@ Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign
     return from_site::follow_acl(txn, change, here, kinds, std::move(answer));
 }
 
-Answered retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld& row,
-                        bool is_accepted) {
+CommandResult retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld& row,
+                             bool is_accepted) {
     const proto::FollowForeign& change = row.change();
     if (change.bucket_id() != bucket.view() || change.key().empty() ||
         change.key().size() > kMaxKeyBytes || !is_valid(change.foreign())) {

@@ -13,12 +13,12 @@ namespace hamster::meta {
 
 // Fills in the owner, ACL and pairing of a new version. Returns false if it is a delete marker that
 // must wait for consent.
-Result<bool> admit_from_site(Txn& txn, const ForeignKey& at, const proto::Foreign& foreign,
+Result<bool> admit_from_site(Txn& txn, const ForeignTarget& at, const proto::Foreign& foreign,
                              bool is_accepted, proto::Version* version);
-Answered follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
-                          proto::Version here, bool is_accepted);
+CommandResult follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
+                               proto::Version here, bool is_accepted);
 // Evaluates a withheld change again. After a refusal, the caller can drop its row.
-Answered retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld& row,
-                        bool is_accepted);
+CommandResult retry_withheld(Txn& txn, const BucketId& bucket, const proto::Withheld& row,
+                             bool is_accepted);
 
 }  // namespace hamster::meta

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/replication.h"
 #include "meta/transfer/remotes.h"
@@ -52,8 +52,8 @@ Result<std::optional<Import>> load_running_import(const Txn& txn, std::uint64_t 
 
 }  // namespace
 
-Answered apply_begin_import(Txn& txn, const proto::BeginImport& command,
-                            const proto::Caller& caller) {
+CommandResult apply_begin_import(Txn& txn, const proto::BeginImport& command,
+                                 const proto::Caller& caller) {
     if (command.source().name() != kImportSource || command.findings_size() > kMaxRowsOfStep)
         return refuse(Answer::INVALID_REQUEST, "malformed import");
     TRY_ASSIGN(const auto refusal, judge_remote(txn, command.source()));
@@ -92,7 +92,7 @@ Answered apply_begin_import(Txn& txn, const proto::BeginImport& command,
     return answer;
 }
 
-Answered apply_step_import(Txn& txn, const proto::StepImport& command) {
+CommandResult apply_step_import(Txn& txn, const proto::StepImport& command) {
     if (!Import::State_IsValid(command.state()) || command.buckets_size() > kMaxRowsOfStep ||
         command.findings_size() > kMaxRowsOfStep) {
         return refuse(Answer::INVALID_REQUEST, "malformed step of an import");
@@ -111,7 +111,7 @@ Answered apply_step_import(Txn& txn, const proto::StepImport& command) {
     return Answer{};
 }
 
-Answered apply_steer_import(Txn& txn, const proto::SteerImport& command) {
+CommandResult apply_steer_import(Txn& txn, const proto::SteerImport& command) {
     TRY_ASSIGN(auto job, load_running_import(txn, command.number()));
     if (!job) return refuse(Answer::IMPORT_CHANGED);
     if (command.has_source()) {
@@ -131,7 +131,7 @@ Answered apply_steer_import(Txn& txn, const proto::SteerImport& command) {
     return Answer{};
 }
 
-Answered apply_rest_lifecycle(Txn& txn, const proto::RestLifecycle& command) {
+CommandResult apply_pause_lifecycle(Txn& txn, const proto::RestLifecycle& command) {
     const auto id = BucketId::from_bytes(command.bucket_id());
     if (!id) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
     TRY_ASSIGN(auto rows, load_bucket(txn, *id));
@@ -139,7 +139,7 @@ Answered apply_rest_lifecycle(Txn& txn, const proto::RestLifecycle& command) {
     rows->bucket.set_lifecycle_rests(command.rests());
     rows->counters.set_lifecycle_rests(command.rests());
     put_bucket(txn, *id, *rows);
-    if (!command.rests() && rows->counters.has_lifecycle()) note_bucket(txn, *id);
+    if (!command.rests() && rows->counters.has_lifecycle()) schedule_bucket_check(txn, *id);
     return Answer{};
 }
 

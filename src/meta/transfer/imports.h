@@ -3,15 +3,15 @@
 // versions arrive in commands of their own (foreign.h). Private to apply, the Raft state machine.
 #pragma once
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 
 namespace hamster::meta {
 
-Answered apply_begin_import(Txn& txn, const proto::BeginImport& command,
-                            const proto::Caller& caller);
-Answered apply_step_import(Txn& txn, const proto::StepImport& command);
-Answered apply_steer_import(Txn& txn, const proto::SteerImport& command);
+CommandResult apply_begin_import(Txn& txn, const proto::BeginImport& command,
+                                 const proto::Caller& caller);
+CommandResult apply_step_import(Txn& txn, const proto::StepImport& command);
+CommandResult apply_steer_import(Txn& txn, const proto::SteerImport& command);
 // Pauses or resumes the lifecycle rules of a bucket.
-Answered apply_rest_lifecycle(Txn& txn, const proto::RestLifecycle& command);
+CommandResult apply_pause_lifecycle(Txn& txn, const proto::RestLifecycle& command);
 
 }  // namespace hamster::meta

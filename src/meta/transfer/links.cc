@@ -5,15 +5,15 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/doubts.h"
-#include "meta/transfer/owed.h"
+#include "meta/transfer/link_divergence.h"
+#include "meta/transfer/replication_queue.h"
 #include "meta/view/version_walk.h"
 
 namespace hamster::meta {
@@ -164,8 +164,9 @@ Result<bool> sweep_on(Txn& txn, LinkScene& scene, std::uint32_t limit) {
         }
         work += static_cast<std::uint32_t>(entry->version.parts_size() / 16);
         if (is_swept_up(scene, *entry)) {
-            TRY(txn.attempt(
-                [&](Txn& part) { return OwedRows(&part, &link).owe(entry->key, entry->version); }));
+            TRY(txn.attempt([&](Txn& part) {
+                return ReplicationQueue(&part, &link).enqueue(entry->key, entry->version);
+            }));
         }
         if (level >= kHasSitesFrom && link.pairing() == 0 && is_replica(entry->version)) {
             link.set_doubts(link.doubts() + 1);  // it is not sent on
@@ -200,13 +201,13 @@ void note_copy(const LinkScene& scene, const Settlement::Item& item, proto::Vers
 
 Result<void> settle_copy(Txn& txn, LinkScene& scene, const Settlement::Item& item) {
     Link& link = scene.link;
-    const std::string owed_at = owed_row(link.number(), item.key(), item.place());
+    const std::string owed_at = pending_row(link.number(), item.key(), item.place());
     TRY_ASSIGN(auto owed, txn.load<proto::Owed>(owed_at));
     const auto place = VersionId::from_bytes(item.place());
     if (!owed || !place) return {};
     const bool is_as_read = owed->ticket() == item.ticket() && owed->changes() == item.changes();
     if (!is_as_read && item.outcome() != Settlement::DONE) return {};
-    OwedRows rows(&txn, &link);
+    ReplicationQueue rows(&txn, &link);
     if (item.outcome() == Settlement::FAILED) {
         TRY(rows.erase(item.key(), item.place(), *owed));
         owed->set_failure(item.failure().empty() ? "failed" : failure_text(item.failure()));
@@ -242,13 +243,15 @@ Result<void> settle_copy(Txn& txn, LinkScene& scene, const Settlement::Item& ite
         record.set_value("not replicated");
     }
     if (!scene.counters.has_lifecycle()) return {};
-    return note_changed(txn, scene.bucket, item.key(), *version);
+    return schedule_for_changed(txn, scene.bucket, item.key(), *version);
 }
 
 // So that nobody steps over the rows of all that has arrived.
 Result<void> note_first_turn(const Txn& txn, Link* link) {
-    const std::string from = turn_row(link->number(), Lane::kWaiting, link->waits_from());
-    TRY_ASSIGN(const auto first, txn.scan(from, after_prefix(turns_of_link(link->number())), 1));
+    const std::string from =
+        queue_entry_row(link->number(), QueueKind::kWaiting, link->waits_from());
+    TRY_ASSIGN(const auto first,
+               txn.scan(from, after_prefix(queue_entries_of_link(link->number())), 1));
     if (first.empty() || first.front().key.size() != from.size()) return {};
     link->set_waits_from(base::get_be64(&first.front().key[from.size() - sizeof(std::uint64_t)]));
     return {};
@@ -263,7 +266,7 @@ bool is_well_formed(const Settlement::Item& item) {
 
 void erase_link(Txn& txn, std::uint64_t link) {
     txn.erase(link_row(link));
-    for (const std::string& rows : {owed_of_link(link), turns_of_link(link)}) {
+    for (const std::string& rows : {pending_of_link(link), queue_entries_of_link(link)}) {
         txn.erase_range(rows, after_prefix(rows));
     }
 }
@@ -280,7 +283,8 @@ void store_replication(Txn& txn, const BucketId& bucket, BucketRows rows,
     txn.put(row, setting);
 }
 
-Answered put_replication(Txn& txn, const BucketId& bucket, const proto::PutBucketSetting& command) {
+CommandResult put_replication(Txn& txn, const BucketId& bucket,
+                              const proto::PutBucketSetting& command) {
     TRY_ASSIGN(auto rows, load_bucket(txn, bucket));
     if (!rows) return refuse(Answer::NO_SUCH_BUCKET);
     std::size_t others = 0;
@@ -308,7 +312,7 @@ Answered put_replication(Txn& txn, const BucketId& bucket, const proto::PutBucke
         txn.put(link_row(link.number()), link);
     }
     for (const auto& [to, link] : old) erase_link(txn, link.number());
-    if (!old.empty() && rows->counters.has_lifecycle()) note_bucket(txn, bucket);
+    if (!old.empty() && rows->counters.has_lifecycle()) schedule_bucket_check(txn, bucket);
     store_replication(txn, bucket, std::move(*rows), std::move(rules));
     return Answer{};
 }
@@ -326,7 +330,7 @@ Result<void> erase_links(Txn& txn, const BucketId& bucket) {
     return {};
 }
 
-Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command) {
+CommandResult apply_sweep_link(Txn& txn, const proto::SweepLink& command) {
     if (!Link::Sweep_IsValid(command.begins()))
         return refuse(Answer::INVALID_REQUEST, "malformed sweep");
     TRY_ASSIGN(auto scene, load_link(txn, command.link()));
@@ -334,21 +338,21 @@ Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command) {
     Link& link = scene->link;
     if (command.begins() != Link::NO_SWEEP) {
         begin_sweep(command.begins(), &link);
-        if (command.mends()) note_mending(txn, &link);
+        if (command.mends()) note_link_repair(txn, &link);
     } else if (link.sweep() != Link::NO_SWEEP) {
         TRY_ASSIGN(const bool goes_on, sweep_on(txn, *scene, std::min(command.limit(), kMaxSwept)));
         if (!goes_on) {
             link.clear_sweep();
             link.clear_swept_key();
             link.clear_swept_place();
-            if (scene->counters.has_lifecycle()) note_bucket(txn, scene->bucket);
+            if (scene->counters.has_lifecycle()) schedule_bucket_check(txn, scene->bucket);
         }
     }
     txn.put(link_row(link.number()), link);
     return Answer{};
 }
 
-Answered apply_settle_copies(Txn& txn, const Settlement& command) {
+CommandResult apply_settle_copies(Txn& txn, const Settlement& command) {
     if (command.items_size() > kMaxSettled || command.epoch().size() > kMaxEpochBytes ||
         !std::ranges::all_of(command.items(),
                              [](const auto& item) { return is_well_formed(item); })) {

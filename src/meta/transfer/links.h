@@ -1,11 +1,11 @@
 // Applies the commands that manage replication links. A link connects a bucket here with one bucket
 // of a remote store, and exists while a replication rule names both. These functions create and
 // remove links, scan ("sweep") a bucket for the versions that a link must send, and record which
-// versions have arrived. The queue of each link is in owed.h. Private to apply, the Raft state
-// machine.
+// versions have arrived. The queue of each link is in replication_queue.h. Private to apply, the
+// Raft state machine.
 #pragma once
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {
@@ -15,12 +15,13 @@ inline constexpr std::uint64_t kLinksOfEntry = 32;
 
 // Stores or removes the replication rules that clients set. If they have changed, each of their
 // links begins a sweep.
-Answered put_replication(Txn& txn, const BucketId& bucket, const proto::PutBucketSetting& command);
+CommandResult put_replication(Txn& txn, const BucketId& bucket,
+                              const proto::PutBucketSetting& command);
 // Removes the links of a bucket that is being deleted.
 Result<void> erase_links(Txn& txn, const BucketId& bucket);
 
-Answered apply_sweep_link(Txn& txn, const proto::SweepLink& command);
-Answered apply_settle_copies(Txn& txn, const proto::SettleCopies& command);
+CommandResult apply_sweep_link(Txn& txn, const proto::SweepLink& command);
+CommandResult apply_settle_copies(Txn& txn, const proto::SettleCopies& command);
 
 // Removes a link together with its pending versions.
 void erase_link(Txn& txn, std::uint64_t link);
@@ -29,6 +30,6 @@ void store_replication(Txn& txn, const BucketId& bucket, BucketRows rows, proto:
 
 // site_links.cc
 proto::Replication::Rule rule_of_site_link(const proto::Link& link);
-Answered apply_link_site(Txn& txn, const proto::LinkSite& command);
+CommandResult apply_link_site(Txn& txn, const proto::LinkSite& command);
 
 }  // namespace hamster::meta

@@ -19,7 +19,7 @@ Result<std::optional<proto::Answer>> judge_remote(const Txn& txn, const proto::R
     return std::nullopt;
 }
 
-Answered apply_put_remote(Txn& txn, const proto::PutRemote& command) {
+CommandResult apply_put_remote(Txn& txn, const proto::PutRemote& command) {
     proto::Remote remote = command.remote();
     if (!is_remote_name(remote.name()))
         return refuse(proto::Answer::INVALID_REQUEST, "malformed remote");
@@ -41,7 +41,7 @@ Answered apply_put_remote(Txn& txn, const proto::PutRemote& command) {
     return proto::Answer{};
 }
 
-Answered apply_delete_remote(Txn& txn, const proto::DeleteRemote& command) {
+CommandResult apply_delete_remote(Txn& txn, const proto::DeleteRemote& command) {
     const std::string name = command.name().substr(0, kMaxWebhookNameBytes + 1);
     TRY_ASSIGN(const bool exists, txn.exists(remote_row(name)));
     if (!exists || !is_remote_name(name)) return refuse(proto::Answer::NO_SUCH_REMOTE, name);

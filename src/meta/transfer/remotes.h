@@ -5,14 +5,14 @@
 
 #include <optional>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 
 namespace hamster::meta {
 
 // Validates all fields but the name. Returns the refusal, or nullopt if the remote can be stored.
 Result<std::optional<proto::Answer>> judge_remote(const Txn& txn, const proto::Remote& remote);
 
-Answered apply_put_remote(Txn& txn, const proto::PutRemote& command);
-Answered apply_delete_remote(Txn& txn, const proto::DeleteRemote& command);
+CommandResult apply_put_remote(Txn& txn, const proto::PutRemote& command);
+CommandResult apply_delete_remote(Txn& txn, const proto::DeleteRemote& command);
 
 }  // namespace hamster::meta

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/schema/following.h"
 #include "meta/schema/level.h"
+#include "meta/schema/site_settings.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
@@ -98,7 +98,7 @@ Result<void> begin_pairing(Txn& txn, Site& site, const std::string& pairing, Sit
     return {};
 }
 
-Answered set_remote(Txn& txn, const Site& site, proto::Remote remote) {
+CommandResult set_remote(Txn& txn, const Site& site, proto::Remote remote) {
     if (remote.name() != kSiteRemote) return malformed();
     TRY_ASSIGN(const auto refusal, judge_remote(txn, remote));
     if (refusal) return *refusal;
@@ -107,14 +107,14 @@ Answered set_remote(Txn& txn, const Site& site, proto::Remote remote) {
     return Answer{};
 }
 
-Answered lead(Txn& txn, Site& site, const ChangeSite& command) {
+CommandResult lead(Txn& txn, Site& site, const ChangeSite& command) {
     if (!is_id(command.pairing())) return malformed();
     TRY(begin_pairing(txn, site, command.pairing(), Site::FIRST));
     site.set_was_first(true);
     return set_remote(txn, site, command.remote());
 }
 
-Answered follow(Txn& txn, Site& site, const ChangeSite& command) {
+CommandResult follow(Txn& txn, Site& site, const ChangeSite& command) {
     const std::string& pairing = command.pairing();
     if (!is_id(pairing) || !is_id(command.peer()) || command.key().user_id() != pairing ||
         command.key().access_key_id() != pairing_key_id(pairing)) {
@@ -140,7 +140,7 @@ Answered follow(Txn& txn, Site& site, const ChangeSite& command) {
     return apply_put_credential(txn, key);
 }
 
-Answered promote(Txn& txn, Site& site, const ChangeSite& command) {
+CommandResult promote(Txn& txn, Site& site, const ChangeSite& command) {
     TRY_ASSIGN(const proto::SiteNews news, load_site_news(txn));
     if (command.turn() != 0 && news.turn() != command.turn()) return outdated();
     TRY(end_pairing(txn, site));
@@ -219,13 +219,13 @@ Answer become(Site& site, Site::Role role) {
     return Answer{};
 }
 
-Answered end_hand_over(const Txn& txn, Site& site, const ChangeSite& command) {
+CommandResult end_hand_over(const Txn& txn, Site& site, const ChangeSite& command) {
     TRY_ASSIGN(const auto head, txn.load<proto::Following>(following_head_row()));
     if (!head || head->revision() != command.changed()) return outdated();
     return become(site, Site::HANDED_OVER);
 }
 
-Answered take(Txn& txn, Site& site, const ChangeSite& command) {
+CommandResult take(Txn& txn, Site& site, const ChangeSite& command) {
     switch (command.step()) {
         case ChangeSite::LEAD:
             return lead(txn, site, command);
@@ -267,7 +267,7 @@ Result<proto::Site> load_site(const Txn& txn) {
     return std::move(site).value_or(proto::Site());
 }
 
-Answered apply_change_site(Txn& txn, const proto::ChangeSite& command) {
+CommandResult apply_change_site(Txn& txn, const proto::ChangeSite& command) {
     TRY_ASSIGN(const proto::Site before, load_site(txn));
     if (command.revision() != before.revision()) return site_steps::outdated();
     if (!site_steps::is_allowed(before, command.step())) {

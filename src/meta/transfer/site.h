@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/site.h"
 
 namespace hamster::meta {
@@ -14,12 +14,12 @@ namespace hamster::meta {
 // site.cc
 // Returns the role ALONE if there is no row, which is always so below format level 13.
 Result<proto::Site> load_site(const Txn& txn);
-Answered apply_change_site(Txn& txn, const proto::ChangeSite& command);
+CommandResult apply_change_site(Txn& txn, const proto::ChangeSite& command);
 
 // site_news.cc
 bool may_change_description(const proto::Command& command);
 Result<proto::SiteNews> load_site_news(const Txn& txn);
-Answered apply_note_site(Txn& txn, const proto::NoteSite& command);
+CommandResult apply_note_site(Txn& txn, const proto::NoteSite& command);
 // Called before every command. Returns a refusal if this site's role forbids it. Reads a row only
 // if the command may change settings or identities.
 Result<std::optional<proto::Answer>> judge_change_by_role(Txn& txn, const proto::Command& command);

@@ -2,10 +2,10 @@
 
 #include <string>
 
-#include "meta/schema/following.h"
+#include "meta/schema/site_settings.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/following.h"
 #include "meta/transfer/site.h"
+#include "meta/transfer/site_settings.h"
 #include "meta/transfer/withheld.h"
 
 namespace hamster::meta {
@@ -67,7 +67,7 @@ std::optional<std::string_view> bucket_changed_by(const Command& command) {
 // Returns the hashed id of the pairing on whose behalf the command comes; 0 if none.
 std::uint64_t pairing_of(const proto::Site& site, const Command& command) {
     const std::string& user = command.caller().user_id();
-    if (is_user_of_any_pairing(site, user)) return mark_of_pairing(user);
+    if (is_user_of_any_pairing(site, user)) return hash_of_pairing(user);
     return command.put_object().foreign().site().pairing() |
            command.complete_upload().foreign().site().pairing() |
            command.follow_foreign().foreign().site().pairing();
@@ -126,7 +126,8 @@ Result<std::optional<Answer>> judge_at_second(const Txn& txn, const proto::Site&
 }  // namespace
 }  // namespace site_guard
 
-Result<std::optional<proto::Answer>> judge_at_site(const Txn& txn, const proto::Command& command) {
+Result<std::optional<proto::Answer>> check_site_is_writable(const Txn& txn,
+                                                            const proto::Command& command) {
     const auto bucket_id = site_guard::bucket_changed_by(command);
     if (!bucket_id) return std::nullopt;
     TRY_ASSIGN(const proto::Site site, load_site(txn));

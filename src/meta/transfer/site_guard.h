@@ -6,12 +6,13 @@
 
 #include <optional>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 
 namespace hamster::meta {
 
 // Called before every command. Returns the refusal, or nullopt. Reads no row for a command that
 // changes no bucket.
-Result<std::optional<proto::Answer>> judge_at_site(const Txn& txn, const proto::Command& command);
+Result<std::optional<proto::Answer>> check_site_is_writable(const Txn& txn,
+                                                            const proto::Command& command);
 
 }  // namespace hamster::meta

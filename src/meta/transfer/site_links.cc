@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/apply/due.h"
+#include "meta/apply/expiry_schedule.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/links.h"
-#include "meta/transfer/owed.h"
+#include "meta/transfer/replication_queue.h"
 #include "meta/transfer/site.h"
 
 namespace hamster::meta {
@@ -69,7 +69,7 @@ Result<void> relink(Txn& txn, const proto::Site& site, const BucketId& bucket,
     } else if (old != nullptr) {
         erase_link(txn, old->link());
     }
-    if (old != nullptr && rows->counters.has_lifecycle()) note_bucket(txn, bucket);
+    if (old != nullptr && rows->counters.has_lifecycle()) schedule_bucket_check(txn, bucket);
     rules = without_site_rule(std::move(rules));
     if (!link && wanted != 0) link = new_link(txn, *rows, wanted, number);
     if (link) {
@@ -95,7 +95,7 @@ proto::Replication::Rule rule_of_site_link(const proto::Link& link) {
     return rule;
 }
 
-Answered apply_link_site(Txn& txn, const proto::LinkSite& command) {
+CommandResult apply_link_site(Txn& txn, const proto::LinkSite& command) {
     static_assert(kMaxLinkedAtOnce < kLinksOfEntry);
     if (command.bucket_ids_size() > kMaxLinkedAtOnce) {
         return refuse(proto::Answer::INVALID_REQUEST, "too many buckets");

@@ -68,7 +68,7 @@ Result<proto::SiteNews> load_site_news(const Txn& txn) {
     return std::move(news).value_or(proto::SiteNews());
 }
 
-Answered apply_note_site(Txn& txn, const proto::NoteSite& command) {
+CommandResult apply_note_site(Txn& txn, const proto::NoteSite& command) {
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     TRY_ASSIGN(proto::SiteNews news, load_site_news(txn));
     if (site.pairing().empty() || site.pairing() != command.pairing() ||

@@ -5,7 +5,7 @@
 
 #include "meta/schema/level.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/news.h"
+#include "meta/transfer/freshness.h"
 #include "meta/transfer/withheld.h"
 #include "meta/view/view.h"
 
@@ -19,11 +19,11 @@ VersionId place_id(const proto::Version& version) {
 }
 
 // Where `here` belongs; nullopt: it stays. `top` is the newest version of the key.
-Result<std::optional<PlaceWish>> higher_place(const Txn& txn, const ForeignKey& at,
+Result<std::optional<PlaceHint>> higher_place(const Txn& txn, const ForeignTarget& at,
                                               const proto::Version& here, const proto::Version& top,
                                               const proto::Foreign& foreign) {
     const VersionId now = commit_order_id(txn.stamp_ms(), txn.index());
-    const PlaceWish on_top{.by_date = now, .latest = now};
+    const PlaceHint on_top{.by_date = now, .latest = now};
     if (foreign.site().is_current() && !is_outdated(top, foreign)) return on_top;
     // A version that the first site has fetched back can lie below one that was moved past it.
     TRY_ASSIGN(const auto older, place_of_neighbour(txn, at, foreign.older()));
@@ -33,20 +33,20 @@ Result<std::optional<PlaceWish>> higher_place(const Txn& txn, const ForeignKey& 
         return on_top;
     }
     TRY_ASSIGN(const auto newer, place_of_neighbour(txn, at, foreign.newer()));
-    return PlaceWish{.by_date = *older,
+    return PlaceHint{.by_date = *older,
                      .latest = now,
                      .older = older,
                      .newer = newer > older ? newer : place_id(top)};
 }
 
-Result<void> rewrite(Txn& txn, const ForeignKey& at, const proto::Version& version) {
+Result<void> rewrite(Txn& txn, const ForeignTarget& at, const proto::Version& version) {
     const auto id = VersionId::from_bytes(version.version_id());
     if (!id) return Txn::contradiction(version_prefix(at.bucket, at.key));
     txn.put(version_row(at.bucket, at.key, *id), version);
     return at.versions.load();
 }
 
-Result<void> move_if_covered(Txn& txn, const ForeignKey& at, const proto::Version& here,
+Result<void> move_if_covered(Txn& txn, const ForeignTarget& at, const proto::Version& here,
                              const proto::Foreign& foreign) {
     TRY_ASSIGN(auto top, at.versions.newest());
     if (!top || place_of(*top) <= place_of(here)) return {};
@@ -69,8 +69,8 @@ Result<void> move_if_covered(Txn& txn, const ForeignKey& at, const proto::Versio
 }  // namespace
 }  // namespace site_order
 
-Result<PlaceWish> keep_current_on_top(const Txn& txn, const ForeignKey& at,
-                                      const proto::Foreign& foreign, PlaceWish wish) {
+Result<PlaceHint> keep_current_on_top(const Txn& txn, const ForeignTarget& at,
+                                      const proto::Foreign& foreign, PlaceHint wish) {
     TRY_ASSIGN(const std::uint32_t level, load_level(txn));
     if (level < kFollowsCurrentFrom) return wish;
     TRY_ASSIGN(const auto top, at.versions.newest());
@@ -95,7 +95,7 @@ Result<void> follow_order(Txn& txn, const BucketId& bucket, const std::string& k
     TRY_ASSIGN(auto here, load_named(txn, bucket, key, name_of_origin(foreign.origin().version())));
     if (!counters || !here || is_outdated(*here, foreign)) return {};
     KeyVersions versions(&txn, bucket, &key, &*counters);
-    const ForeignKey at{bucket, key, *counters, versions};
+    const ForeignTarget at{bucket, key, *counters, versions};
     here->set_is_current_at_first(foreign.site().is_current());
     if (here->delete_marker()) {  // an object has them already
         here->set_as_of(foreign.as_of());

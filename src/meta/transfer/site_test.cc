@@ -3,8 +3,8 @@
 #include "meta/testing/feed_scene.h"
 #include "meta/testing/row_rules.h"
 #include "meta/testing/transfer_commands.h"
-#include "meta/view/following.h"
 #include "meta/view/links.h"
+#include "meta/view/site_settings.h"
 
 namespace hamster::meta::site_role_tests {
 namespace {
@@ -97,7 +97,7 @@ TEST_F(SiteRoles, TheLastPairingsHearOfAPromotion) {
     ASSERT_EQ(site().former_size(), kMaxFormerPairings);
     EXPECT_TRUE(site().former(0).was_promoted());
     EXPECT_EQ(std::ssize(replica.view().users().value()), kMaxFormerPairings);
-    EXPECT_EQ(std::ssize(replica.view().lasting_credentials().value()), kMaxFormerPairings);
+    EXPECT_EQ(std::ssize(replica.view().long_term_credentials().value()), kMaxFormerPairings);
 }
 
 }  // namespace

@@ -7,11 +7,11 @@
 #include "meta/testing/feed_scene.h"
 #include "meta/testing/row_rules.h"
 #include "meta/testing/transfer_commands.h"
-#include "meta/view/following.h"
-#include "meta/view/past_walk.h"
+#include "meta/view/point_in_time_walk.h"
 #include "meta/view/site.h"
 #include "meta/view/site_buckets.h"
 #include "meta/view/site_links.h"
+#include "meta/view/site_settings.h"
 #include "proto/site.pb.h"
 
 namespace hamster::meta::site_version_tests {
@@ -58,7 +58,7 @@ class SiteVersions : public FeedScene {
     }
     void keep_up() {
         for (int round = 0; round < 20; ++round) {
-            const auto commands = site_upkeep(replica.view()).value();
+            const auto commands = plan_site_maintenance(replica.view()).value();
             if (commands.empty()) return;
             for (const Command& command : commands) ok(command);
         }
@@ -91,7 +91,7 @@ class SiteVersions : public FeedScene {
     [[nodiscard]] Command from_first(Command command) const {
         command.mutable_caller()->set_cause(proto::CAUSE_REPLICATION);
         command.mutable_caller()->set_user_id(pairing);
-        foreign_in(command).mutable_site()->set_pairing(mark_of_pairing(pairing));
+        foreign_in(command).mutable_site()->set_pairing(hash_of_pairing(pairing));
         return as_replica(std::move(command));
     }
     // Its date is long ago.
@@ -174,7 +174,8 @@ TEST_F(SiteVersions, TheLinkOutlastsTheRulesOfClientsAndWantsReplicasAndAcls) {
     for (const Command& command :
          {as_replica(put_foreign(kBucket, "k", "v", 1)), held, put_object_acl(kBucket, "k")}) {
         ok(command);
-        const auto owed = owed_in_turn(replica.view(), link(), Lane::kWaiting, 0, 9).value();
+        const auto owed =
+            pending_in_queue_order(replica.view(), link(), QueueKind::kWaiting, 0, 9).value();
         EXPECT_EQ(owed.size(), 1U);
         ok(settle_copies(link().number(), owed));
     }
@@ -187,8 +188,9 @@ TEST_F(SiteVersions, AWriteThatWasUnderWayAtTheHandOverIsRefusedAndNothingExpire
     ok(put_lifecycle(kBucket, rule_of(1, 0)));
     become_first();
     put("k");
-    ok(settle_copies(link().number(),
-                     owed_in_turn(replica.view(), link(), Lane::kWaiting, 0, 9).value()));
+    ok(settle_copies(
+        link().number(),
+        pending_in_queue_order(replica.view(), link(), QueueKind::kWaiting, 0, 9).value()));
     ok(create_upload(kBucket, "u", kUpload));
     step(ChangeSite::BEGIN_HAND_OVER);
     Command restore;
@@ -493,8 +495,9 @@ class CurrentVersions : public SiteVersions {
         }
     }
     void settle_all() {
-        ok(settle_copies(link().number(),
-                         owed_in_turn(replica.view(), link(), Lane::kWaiting, 0, 9).value()));
+        ok(settle_copies(
+            link().number(),
+            pending_in_queue_order(replica.view(), link(), QueueKind::kWaiting, 0, 9).value()));
     }
     void delete_newest() {
         Command command = delete_object(kBucket, "k");
@@ -512,8 +515,9 @@ class CurrentVersions : public SiteVersions {
     }
     std::string current_at(std::uint64_t at_ms) {
         const View view = replica.view();
-        return shown_id_of(
-            PastWalk(&view, bucket, "").take("k", at_ms, false)->data.value_or(proto::Version()));
+        return shown_id_of(PointInTimeWalk(&view, bucket, "")
+                               .take("k", at_ms, false)
+                               ->data.value_or(proto::Version()));
     }
 };
 

@@ -39,8 +39,8 @@ class Transfer : public FeedScene {
             .value_or(proto::Version());
     }
     proto::Link link() { return all_links(replica.view()).value().at(0); }
-    std::vector<OwedEntry> owed(Lane lane = Lane::kWaiting) {
-        return owed_in_turn(replica.view(), link(), lane, 0, 100).value();
+    std::vector<PendingEntry> owed(QueueKind lane = QueueKind::kWaiting) {
+        return pending_in_queue_order(replica.view(), link(), lane, 0, 100).value();
     }
     void sweep() {
         while (link().sweep() != proto::Link::NO_SWEEP) ok(sweep_link(link().number(), 1));
@@ -362,7 +362,7 @@ TEST_F(Transfer, EveryWantedVersionIsOwedUntilItHasArrivedAsItIs) {
     put("k");
     EXPECT_EQ(link().owed(), 1U);
     sweep();
-    const std::vector<OwedEntry> sent = owed();
+    const std::vector<PendingEntry> sent = owed();
     ASSERT_EQ(sent.size(), 3U);
 
     Command tag;
@@ -373,7 +373,7 @@ TEST_F(Transfer, EveryWantedVersionIsOwedUntilItHasArrivedAsItIs) {
     EXPECT_EQ(link().owed(), 1U) << "it has changed on its way";
     ok(settle_copies(link().number(), owed(), proto::SettleCopies::FAILED));
     EXPECT_TRUE(owed().empty());
-    ok(settle_copies(link().number(), owed(Lane::kFailed)));
+    ok(settle_copies(link().number(), owed(QueueKind::kFailed)));
     EXPECT_EQ(link().owed() + link().failed(), 0U);
 
     for (const char* epoch : {"first", "second"}) {

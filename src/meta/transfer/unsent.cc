@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <string>
 
-#include "meta/schema/following.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site.h"
+#include "meta/schema/site_settings.h"
 
 namespace hamster::meta {
 

@@ -187,8 +187,8 @@ Result<void> forget_withheld(Txn& txn, const BucketId& bucket, const std::string
     return {};
 }
 
-Result<void> overtake_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
-                               const proto::Version& version, proto::FeedRecord::Kind kind) {
+Result<void> supersede_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
+                                const proto::Version& version, proto::FeedRecord::Kind kind) {
     if (version.pairing() == 0) return {};
     TRY_ASSIGN(const proto::Site site, load_site(txn));
     if (site.left_pairing() != version.pairing()) return {};
@@ -224,7 +224,7 @@ Result<void> review_withheld(Txn& txn, const BucketId& bucket) {
     return {};
 }
 
-Answered apply_steer_site_bucket(Txn& txn, const proto::SteerSiteBucket& command) {
+CommandResult apply_steer_site_bucket(Txn& txn, const proto::SteerSiteBucket& command) {
     const auto bucket = BucketId::from_bytes(command.bucket_id());
     if (!bucket || !proto::SiteBucket::Decision_IsValid(command.decision())) {
         return refuse(proto::Answer::INVALID_REQUEST, "malformed bucket id or decision");

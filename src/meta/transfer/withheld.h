@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string>
 
-#include "meta/apply/apply_parts.h"
+#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {
@@ -22,26 +22,28 @@ Result<void> withhold(Txn& txn, const BucketId& bucket, const proto::FollowForei
                       std::uint32_t kinds);
 Result<void> forget_withheld(Txn& txn, const BucketId& bucket, const std::string& row);
 // After a promotion, a local change of this `kind` supersedes the same part of a withheld change.
-Result<void> overtake_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
-                               const proto::Version& version, proto::FeedRecord::Kind kind);
+Result<void> supersede_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
+                                const proto::Version& version, proto::FeedRecord::Kind kind);
 // Schedules the withheld changes to be evaluated again, because the bucket's settings have changed
 // or the bucket was deleted.
 Result<void> review_withheld(Txn& txn, const BucketId& bucket);
-Answered apply_steer_site_bucket(Txn& txn, const proto::SteerSiteBucket& command);
+CommandResult apply_steer_site_bucket(Txn& txn, const proto::SteerSiteBucket& command);
 
-// harms.cc
+// consent_rules.cc
 // Returns the kinds of a first site's change that need consent. `here` is the local version.
-Result<std::uint32_t> harms_of(const Txn& txn, const BucketId& bucket, const proto::Version& here,
-                               const proto::FollowForeign& change);
+Result<std::uint32_t> kinds_needing_consent(const Txn& txn, const BucketId& bucket,
+                                            const proto::Version& here,
+                                            const proto::FollowForeign& change);
 // Returns further kinds at a former first site: the promoted site may never have received its last
 // tags and ACL, and would undo them. `here` must not be marked yet as present at both sites.
-Result<std::uint32_t> harms_to_own_changes(const Txn& txn, const BucketId& bucket,
-                                           const proto::Version& here,
-                                           const proto::FollowForeign& change);
-// Like harms_of(), for a delete marker that is not stored here yet.
-Result<std::uint32_t> harms_of_marker(const Txn& txn, const BucketId& bucket,
-                                      const proto::FollowForeign& change);
+Result<std::uint32_t> kinds_undoing_own_changes(const Txn& txn, const BucketId& bucket,
+                                                const proto::Version& here,
+                                                const proto::FollowForeign& change);
+// Like kinds_needing_consent(), for a delete marker that is not stored here yet.
+Result<std::uint32_t> marker_kinds_needing_consent(const Txn& txn, const BucketId& bucket,
+                                                   const proto::FollowForeign& change);
 // Returns `wanted` without the new grants that these `kinds` withhold.
-proto::Acl harmless_acl(const proto::Acl& here, const proto::Acl& wanted, std::uint32_t kinds);
+proto::Acl acl_without_withheld_grants(const proto::Acl& here, const proto::Acl& wanted,
+                                       std::uint32_t kinds);
 
 }  // namespace hamster::meta

@@ -52,7 +52,7 @@ Result<std::optional<FeedEntry>> feed_entry(const View& view, std::uint64_t sequ
 
 FeedWalk::FeedWalk(const View& view, std::uint64_t from, Order order, bool skims) : order_(order) {
     const std::string end = after_prefix(table_prefix(Table::kFeed));
-    it_ = skims ? view.rows().skim_below(end) : view.rows().iterate_below(end);
+    it_ = skims ? view.rows().fast_iterate_below(end) : view.rows().iterate_below(end);
     if (order == Order::kOldestFirst) {
         it_->seek(feed_row(from));
     } else {
@@ -131,7 +131,7 @@ Result<FeedMark> mark_before(const View& view, const proto::FeedHead& head,
     return FeedMark{head.chain_before(), head.bytes_before()};
 }
 
-std::vector<proto::Recovery> feed_leaps(const proto::Recoveries& recoveries) {
+std::vector<proto::Recovery> feed_jumps(const proto::Recoveries& recoveries) {
     std::vector<proto::Recovery> leaps(recoveries.all().begin(), recoveries.all().end());
     for (const proto::Recovery& move : recoveries.moves()) {
         if (move.feed_next() == 0) continue;
@@ -147,7 +147,7 @@ std::uint64_t records_between(const proto::Recoveries& recoveries, std::uint64_t
                               std::uint64_t to) {
     if (from >= to) return 0;
     std::uint64_t count = to - from;
-    for (const proto::Recovery& recovery : feed_leaps(recoveries)) {
+    for (const proto::Recovery& recovery : feed_jumps(recoveries)) {
         const std::uint64_t low = std::max(from, recovery.feed_end());
         const std::uint64_t end = std::min(to, recovery.feed_next());
         if (low < end) count -= std::min(count, end - low);
@@ -162,7 +162,7 @@ Result<FeedPosition> feed_position(const View& view, const proto::FeedHead& head
     position.next = std::min(std::max(from, head.first()), head.next());
     if (from == 0 || position.is_ahead) return position;
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : feed_leaps(recoveries)) {
+    for (const proto::Recovery& recovery : feed_jumps(recoveries)) {
         if (recovery.feed_end() < from && from < recovery.feed_next())
             position.undone_by = recovery;
     }

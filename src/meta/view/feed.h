@@ -34,7 +34,7 @@ class FeedWalk {
   public:
     enum class Order : std::uint8_t { kOldestFirst, kNewestFirst };
     // Starts at the sequence `from`, or at the next record in `order`. `view` must outlive it.
-    // `skims` selects the cheaper, less verified scan of kv::Snapshot::skim_below().
+    // `skims` selects the cheaper, less verified scan of kv::Snapshot::fast_iterate_below().
     FeedWalk(const View& view, std::uint64_t from, Order order = Order::kOldestFirst,
              bool skims = false);
 
@@ -87,6 +87,6 @@ Result<bool> is_trim_due(const View& view, std::uint64_t stamp_ms);
 
 // Returns the events at which the sequence jumped ahead, oldest first: recoveries, and starts from
 // a copy of the cluster's files.
-std::vector<proto::Recovery> feed_leaps(const proto::Recoveries& recoveries);
+std::vector<proto::Recovery> feed_jumps(const proto::Recoveries& recoveries);
 
 }  // namespace hamster::meta

@@ -6,18 +6,18 @@
 
 namespace hamster::meta {
 
-Result<UseRecord> use_record(const View& view) {
+Result<KeyUseTracking> key_use_tracking(const View& view) {
     const std::string row = system_row("key-uses");
     TRY_ASSIGN(const auto since, view.rows().get(row));
-    if (!since) return UseRecord{};
+    if (!since) return KeyUseTracking{};
     if (since->size() != sizeof(std::uint64_t)) return corrupt_view_row(row);
     // Older metadata has forgotten uses, and what was moved may be an old backup.
     std::uint64_t since_ms = base::get_be64(since->data());
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const auto& one : feed_leaps(recoveries)) since_ms = std::max(since_ms, one.at_ms());
+    for (const auto& one : feed_jumps(recoveries)) since_ms = std::max(since_ms, one.at_ms());
     TRY_ASSIGN(const proto::Site site, site_of(view));
     TRY_ASSIGN(const View::Times times, view.times());
-    return UseRecord{since_ms, site.revision() != 0, times.dates};
+    return KeyUseTracking{since_ms, site.revision() != 0, times.dates};
 }
 
 }  // namespace hamster::meta

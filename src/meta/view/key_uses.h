@@ -11,7 +11,7 @@
 
 namespace hamster::meta {
 
-struct UseRecord {
+struct KeyUseTracking {
     std::uint64_t since_ms = 0;   // uses are recorded without a gap since then; 0: not at all
     bool has_other_site = false;  // is or was paired: uses at the other site are unknown here
     DateMap dates = {};
@@ -27,6 +27,6 @@ struct UseRecord {
                !key.use().is_brought() && !has_other_site;
     }
 };
-Result<UseRecord> use_record(const View& view);
+Result<KeyUseTracking> key_use_tracking(const View& view);
 
 }  // namespace hamster::meta

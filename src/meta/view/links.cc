@@ -6,7 +6,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
-#include "meta/view/batons.h"
+#include "meta/view/fencing_tokens.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {
@@ -17,7 +17,7 @@ Result<ReplicationStatus> status_on_link(const View& view, const proto::Replicat
                                          std::uint64_t link, std::string_view key,
                                          const proto::Version& version) {
     TRY_ASSIGN(const auto owed,
-               load<proto::Owed>(view.rows(), owed_row(link, key, place_of(version))));
+               load<proto::Owed>(view.rows(), pending_row(link, key, place_of(version))));
     if (owed)
         return owed->failure().empty() ? ReplicationStatus::kPending : ReplicationStatus::kFailed;
     const proto::Copy* const copy = copy_of(version, link);
@@ -52,7 +52,7 @@ Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t
 bool is_in_doubt(const View& view, const proto::Link& link) {
     if (link.doubts() > link.doubts_cleared()) return true;
     // What was moved may be an old backup.
-    const proto::Baton move = baton_named(view, kBatonOfMove).value_or(proto::Baton());
+    const proto::Baton move = fencing_token_named(view, kMoveFencingToken).value_or(proto::Baton());
     if (std::max(link.created_ms(), link.verified_ms()) < move.noted_ms()) return true;
     const proto::Recoveries recoveries = view.recoveries().value_or(proto::Recoveries());
     return !recoveries.all().empty() &&
@@ -60,43 +60,46 @@ bool is_in_doubt(const View& view, const proto::Link& link) {
            std::max(link.created_ms(), link.verified_ms()) <= recoveries.all().rbegin()->state_ms();
 }
 
-VersionId OwedEntry::id() const {
+VersionId PendingEntry::id() const {
     return owed.is_null() ? VersionId{} : VersionId::from_bytes(place).value_or(VersionId{});
 }
 
-Result<std::vector<OwedEntry>> owed_in_turn(const View& view, const proto::Link& link, Lane lane,
-                                            std::uint64_t after, std::size_t limit) {
-    if ((lane == Lane::kFailed ? link.failed() : link.owed() - link.failed()) == 0) {
-        return std::vector<OwedEntry>();
+Result<std::vector<PendingEntry>> pending_in_queue_order(const View& view, const proto::Link& link,
+                                                         QueueKind lane, std::uint64_t after,
+                                                         std::size_t limit) {
+    if ((lane == QueueKind::kFailed ? link.failed() : link.owed() - link.failed()) == 0) {
+        return std::vector<PendingEntry>();
     }
-    const std::uint64_t first = std::max(after + 1, lane == Lane::kWaiting ? link.waits_from() : 0);
-    const auto read = [&](std::string_view row, std::string_view value) -> Result<OwedEntry> {
+    const std::uint64_t first =
+        std::max(after + 1, lane == QueueKind::kWaiting ? link.waits_from() : 0);
+    const auto read = [&](std::string_view row, std::string_view value) -> Result<PendingEntry> {
         proto::Turn turn;
         if (!turn.ParseFromArray(value.data(), static_cast<int>(value.size())))
             return corrupt_view_row(row);
-        TRY_ASSIGN(auto owed, load<proto::Owed>(view.rows(),
-                                                owed_row(link.number(), turn.key(), turn.place())));
+        TRY_ASSIGN(auto owed, load<proto::Owed>(view.rows(), pending_row(link.number(), turn.key(),
+                                                                         turn.place())));
         if (!owed) return corrupt_view_row(row);
-        return OwedEntry{turn.key(), turn.place(), std::move(*owed)};
+        return PendingEntry{turn.key(), turn.place(), std::move(*owed)};
     };
-    return load_readable<OwedEntry>(view.rows(), turn_row(link.number(), lane, first),
-                                    turn_row(link.number(), lane, UINT64_MAX), limit, read);
+    return load_readable<PendingEntry>(view.rows(), queue_entry_row(link.number(), lane, first),
+                                       queue_entry_row(link.number(), lane, UINT64_MAX), limit,
+                                       read);
 }
 
-Result<std::vector<OwedEntry>> owed_of_key(const View& view, std::uint64_t link,
-                                           std::string_view key, std::size_t limit) {
-    const std::string all = owed_row(link, key, "");
-    const auto read = [&](std::string_view row, std::string_view value) -> Result<OwedEntry> {
-        OwedEntry entry{std::string(key), std::string(row.substr(all.size())), {}};
+Result<std::vector<PendingEntry>> pending_of_key(const View& view, std::uint64_t link,
+                                                 std::string_view key, std::size_t limit) {
+    const std::string all = pending_row(link, key, "");
+    const auto read = [&](std::string_view row, std::string_view value) -> Result<PendingEntry> {
+        PendingEntry entry{std::string(key), std::string(row.substr(all.size())), {}};
         if (!entry.owed.ParseFromArray(value.data(), static_cast<int>(value.size())))
             return corrupt_view_row(row);
         return entry;
     };
-    return load_readable<OwedEntry>(view.rows(), all, after_prefix(all), limit, read);
+    return load_readable<PendingEntry>(view.rows(), all, after_prefix(all), limit, read);
 }
 
 Result<std::uint64_t> waiting_since_ms(const View& view, const proto::Link& link) {
-    TRY_ASSIGN(const auto first, owed_in_turn(view, link, Lane::kWaiting, 0, 1));
+    TRY_ASSIGN(const auto first, pending_in_queue_order(view, link, QueueKind::kWaiting, 0, 1));
     return first.empty() ? 0 : first.front().owed.since_ms();
 }
 

@@ -26,7 +26,7 @@ Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t
 bool is_in_doubt(const View& view, const proto::Link& link);
 
 // A pending version. `place` is its sort position among the versions of its key.
-struct OwedEntry {
+struct PendingEntry {
     std::string key;
     std::string place;
     proto::Owed owed;
@@ -35,11 +35,12 @@ struct OwedEntry {
 };
 // Returns the entries of the waiting or of the failed queue in order, starting after the queue
 // position `after`.
-Result<std::vector<OwedEntry>> owed_in_turn(const View& view, const proto::Link& link, Lane lane,
-                                            std::uint64_t after, std::size_t limit);
+Result<std::vector<PendingEntry>> pending_in_queue_order(const View& view, const proto::Link& link,
+                                                         QueueKind lane, std::uint64_t after,
+                                                         std::size_t limit);
 // Returns the entries of one key from both queues, the oldest version first.
-Result<std::vector<OwedEntry>> owed_of_key(const View& view, std::uint64_t link,
-                                           std::string_view key, std::size_t limit);
+Result<std::vector<PendingEntry>> pending_of_key(const View& view, std::uint64_t link,
+                                                 std::string_view key, std::size_t limit);
 // Returns since when the first waiting version has waited; 0 if none does. Failed versions do not
 // count.
 Result<std::uint64_t> waiting_since_ms(const View& view, const proto::Link& link);

@@ -204,7 +204,7 @@ VersionOutline::Found VersionOutline::read_at(const View& view, std::unique_ptr<
 VersionOutline::Found VersionOutline::read(const View& view, const std::string& row) {
     const kv::Snapshot& rows = view.rows();
     if (rows.is_large(row)) {
-        auto it = rows.skim_below(row + '\0');
+        auto it = rows.fast_iterate_below(row + '\0');
         it->seek(row);
         TRY(it->status());
         if (it->valid()) return read_at(view, std::move(it));
@@ -233,7 +233,7 @@ VersionOutline::Found VersionOutline::find(const View& view, const BucketId& buc
     }
     if (outline && !outline->head_.noncurrent()) return found;
     const std::string prefix = version_prefix(bucket, key);
-    auto it = view.rows().skim_below(after_prefix(prefix));
+    auto it = view.rows().fast_iterate_below(after_prefix(prefix));
     it->seek(prefix);
     TRY(it->status());
     if (!it->valid()) return std::nullopt;

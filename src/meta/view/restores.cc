@@ -9,9 +9,9 @@ namespace hamster::meta {
 
 Result<std::optional<proto::Restore>> last_restore(const View& view, const BucketId& bucket) {
     TRY_ASSIGN(auto running,
-               load<proto::Restore>(view.rows(), restore_row(RestoreIs::kRunning, bucket)));
+               load<proto::Restore>(view.rows(), restore_row(RestorePhase::kRunning, bucket)));
     if (running) return running;
-    return load<proto::Restore>(view.rows(), restore_row(RestoreIs::kEnded, bucket));
+    return load<proto::Restore>(view.rows(), restore_row(RestorePhase::kEnded, bucket));
 }
 
 Result<std::vector<proto::Restore>> running_restores(const View& view) {

@@ -7,8 +7,8 @@
 #include "crypto/digest.h"
 #include "meta/feed/values.h"
 #include "meta/schema/site_versions.h"
-#include "meta/view/following.h"
 #include "meta/view/site.h"
+#include "meta/view/site_settings.h"
 #include "meta/view/view_rows.h"
 
 namespace hamster::meta {

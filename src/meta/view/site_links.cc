@@ -48,7 +48,7 @@ Result<std::set<std::string>> buckets_to_relink(const View& view, const proto::S
 
 }  // namespace
 
-Result<std::vector<proto::Command>> site_upkeep(const View& view) {
+Result<std::vector<proto::Command>> plan_site_maintenance(const View& view) {
     std::vector<proto::Command> commands;
     TRY_ASSIGN(const proto::Site site, site_of(view));
     if (site.revision() == 0) return commands;

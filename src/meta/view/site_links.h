@@ -16,7 +16,7 @@ namespace hamster::meta {
 // Returns the commands that create and remove links, and that re-evaluate changes waiting for
 // consent. Valid in every role. Propose them, and call again until there are none. A cluster that
 // was never paired reads one row.
-Result<std::vector<proto::Command>> site_upkeep(const View& view);
+Result<std::vector<proto::Command>> plan_site_maintenance(const View& view);
 
 // Buckets that are excluded from the pairing are not counted.
 struct SiteLinks {

@@ -4,7 +4,7 @@
 
 namespace hamster::meta {
 
-Result<std::optional<std::string>> why_slashes_stay(const kv::Snapshot& rows) {
+Result<std::optional<std::string>> why_slash_cannot_be_dropped(const kv::Snapshot& rows) {
     const std::string table = table_prefix(Table::kBucketById);
     const auto bucket = rows.iterate_below(after_prefix(table));
     for (bucket->seek(table); bucket->valid(); bucket->next()) {

@@ -19,6 +19,6 @@ inline constexpr std::string_view kSlashedKeyRefusal =
     "it, run `hamster settings set drop-first-slash off`";
 
 // Why the setting cannot be switched on; nullopt: it can. Two seeks for each bucket.
-Result<std::optional<std::string>> why_slashes_stay(const kv::Snapshot& rows);
+Result<std::optional<std::string>> why_slash_cannot_be_dropped(const kv::Snapshot& rows);
 
 }  // namespace hamster::meta

@@ -29,13 +29,13 @@ Result<QuotaEntry> quota_entry(const View& view, std::string_view row, std::stri
     if (row == quota_row(*bucket)) {
         TRY_ASSIGN(const proto::BucketCounters counters, view.counters(*bucket));
         TRY_ASSIGN(entry.name, name_of_bucket(view, *bucket));
-        entry.used = stock_of(usage_of(counters));
+        entry.used = amount_of(usage_of(counters));
         return entry;
     }
     TRY_ASSIGN(const proto::Usage usage, usage_of_owner(view, *user));
     TRY_ASSIGN(entry.name, name_of_owner(view, *user));
     entry.of = QuotaOf::kUser;
-    entry.used = stock_of(usage);
+    entry.used = amount_of(usage);
     return entry;
 }
 

@@ -43,7 +43,7 @@ struct QuotaEntry {
     QuotaOf of = QuotaOf::kBucket;
     std::string name;
     proto::Quota quota;
-    Stock used;
+    UsageAmount used;
 };
 // Those of buckets, then those of users. `after`: a `place`, or empty.
 Result<std::vector<QuotaEntry>> list_quotas(const View& view, std::string_view after,

@@ -178,10 +178,10 @@ class View {
     [[nodiscard]] Result<proto::Layout> layout() const;
     // The disks of a partition (< 4096). Without a row it is first_places(): the node that founded
     // the cluster, or zeros if there is none yet.
-    [[nodiscard]] Result<PartitionPlaces> places(std::uint16_t partition) const;
+    [[nodiscard]] Result<PartitionDisks> places(std::uint16_t partition) const;
     // The same of the partitions from `first` to before `end`, at a fraction of the cost.
-    [[nodiscard]] std::vector<Result<PartitionPlaces>> places_of(std::uint16_t first,
-                                                                 std::uint16_t end) const;
+    [[nodiscard]] std::vector<Result<PartitionDisks>> places_of(std::uint16_t first,
+                                                                std::uint16_t end) const;
     struct GarbageEntry {
         base::BlobId blob;
         proto::Garbage garbage;
@@ -207,7 +207,7 @@ class View {
     [[nodiscard]] Result<std::uint64_t> sessions_of(std::string_view caller,
                                                     std::uint64_t now_ms) const;
     // All but the temporary ones, in id order.
-    [[nodiscard]] Result<std::vector<proto::Credential>> lasting_credentials() const;
+    [[nodiscard]] Result<std::vector<proto::Credential>> long_term_credentials() const;
     // The same of one user. It reads those of all users, so do not call it on an event loop.
     [[nodiscard]] Result<std::vector<proto::Credential>> credentials_of(base::UserId user) const;
     [[nodiscard]] Result<std::optional<proto::User>> user(const base::UserId& id) const;

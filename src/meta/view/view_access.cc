@@ -1,5 +1,5 @@
 // Queries about users, their keys, and the other entities of IAM.
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "meta/view/view.h"
 #include "meta/view/view_rows.h"
 
@@ -28,7 +28,7 @@ Result<std::uint64_t> View::sessions_of(std::string_view caller, std::uint64_t n
     return keys;
 }
 
-Result<std::vector<proto::Credential>> View::lasting_credentials() const {
+Result<std::vector<proto::Credential>> View::long_term_credentials() const {
     const std::string all = table_prefix(Table::kCredential);
     const std::string temporary = credential_row(kTemporaryKey);
     TRY_ASSIGN(auto found, load_all<proto::Credential>(*snapshot_, all, temporary, SIZE_MAX));
@@ -39,7 +39,7 @@ Result<std::vector<proto::Credential>> View::lasting_credentials() const {
 }
 
 Result<std::vector<proto::Credential>> View::credentials_of(base::UserId user) const {
-    TRY_ASSIGN(auto found, lasting_credentials());
+    TRY_ASSIGN(auto found, long_term_credentials());
     std::erase_if(found, [&user](const proto::Credential& credential) {
         return credential.user_id() != user.view();
     });

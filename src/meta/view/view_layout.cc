@@ -45,7 +45,7 @@ Result<proto::Layout> View::layout() const {
     return parse_layout(*row);
 }
 
-Result<PartitionPlaces> View::places(std::uint16_t partition) const {
+Result<PartitionDisks> View::places(std::uint16_t partition) const {
     TRY_ASSIGN(const auto row, snapshot_->get(layout_row(partition)));
     if (row) return parse_places(*row);
     TRY_ASSIGN(const auto founded, trust());
@@ -54,10 +54,10 @@ Result<PartitionPlaces> View::places(std::uint16_t partition) const {
     return first_places(*founder);
 }
 
-std::vector<Result<PartitionPlaces>> View::places_of(std::uint16_t first, std::uint16_t end) const {
-    std::vector<Result<PartitionPlaces>> all;
+std::vector<Result<PartitionDisks>> View::places_of(std::uint16_t first, std::uint16_t end) const {
+    std::vector<Result<PartitionDisks>> all;
     all.reserve(end - first);
-    const auto it = snapshot_->skim_below(after_prefix(table_prefix(Table::kLayout)));
+    const auto it = snapshot_->fast_iterate_below(after_prefix(table_prefix(Table::kLayout)));
     it->seek(layout_row(first));
     for (std::uint16_t partition = first; partition < end; ++partition) {
         // A get tells a row that is absent from one that is damaged.

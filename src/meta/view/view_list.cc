@@ -98,7 +98,7 @@ Result<PageEnd> View::visit_current(const BucketId& bucket, const ListQuery& que
     const std::string base = currents_of_bucket(bucket);
     HAMSTER_ASSERT(base.size() == kTableAndBucket);
     const std::string end = after_prefix(base + query.prefix);
-    const auto it = snapshot_->skim_below(end);
+    const auto it = snapshot_->fast_iterate_below(end);
     PageEnd page;
     proto::Current current;  // reused: no allocation per row
     it->seek(plain_start(base, query));

@@ -48,7 +48,7 @@ template <class Entry, class Read>
 Result<std::vector<Entry>> load_readable(const kv::Snapshot& snapshot, std::string_view from,
                                          std::string_view to, std::size_t limit, Read read) {
     std::vector<Entry> out;
-    const auto it = snapshot.skim_below(to);
+    const auto it = snapshot.fast_iterate_below(to);
     for (it->seek(from); out.size() < limit && it->valid(); it->next()) {
         Result<Entry> entry = read(it->key(), it->value());
         if (!entry && entry.error().code != Code::kCorrupt) {

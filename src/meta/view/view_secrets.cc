@@ -2,7 +2,7 @@
 // one.
 #include <algorithm>
 
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/secret_rows.h"
 #include "meta/view/view.h"

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "base/reason.h"
 #include "cluster/membership/copy_files.h"
 #include "cluster/trust/trust.h"
@@ -25,7 +25,7 @@ Task<Result<RemainingDisks>> read_remaining_disk(const DiskOptions* options, std
     runtime::Disk* const disk = &found.drive->disk();
     CO_TRY_ASSIGN(auto names, co_await disk->list(""));
     found.is_isolated = std::ranges::contains(names, cluster::kIsolatedFile);
-    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(disk));
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_known_members(disk));
     for (const proto::Node& node : known.nodes()) {
         if (const auto id = base::NodeId::from_bytes(node.node_id())) found.members[*id] = node;
     }
@@ -58,7 +58,7 @@ bool has_too_few_disks(const Error& error) {
     return error.reason == Reason::kTooFewDisks || error.reason == Reason::kNoCurrentMirror;
 }
 
-Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options) {
+Task<std::optional<RemainingDisks>> inspect_remaining_disks(DiskOptions options) {
     auto paths = co_await disks::locate_disks(options.drives, set_options(nullptr, options));
     if (paths.empty()) paths = {options.paths.front()};
     std::optional<RemainingDisks> newest;
@@ -84,7 +84,7 @@ Task<Result<MissingDisk>> find_missing_disk(Process process, DiskOptions options
                                             std::string name) {
     options.drives = process.drives;
     const disks::SetOptions usual = set_options(process.control, options);
-    const auto left = co_await look_at_remaining_disks(options);
+    const auto left = co_await inspect_remaining_disks(options);
     const auto opened = co_await disks::DiskSet::open(process.control, process.drives, usual);
     if (opened || !has_too_few_disks(opened.error()) || !left || !left->record) {
         co_return fail(Code::kUnavailable, "start the node, and replace the disk while it runs");
@@ -116,7 +116,7 @@ Task<Result<MissingDisk>> find_missing_disk(Process process, DiskOptions options
 Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions options,
                                                  std::uint32_t number, std::string path) {
     options.drives = process.drives;
-    auto left = co_await look_at_remaining_disks(options);
+    auto left = co_await inspect_remaining_disks(options);
     // The operator does not vouch for an earlier `recover -lost-disks` that no start has finished.
     const bool was_stale = !left || !left->record || left->record->may_be_stale();
     left.reset();
@@ -127,7 +127,7 @@ Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions op
     CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set,
                   co_await open_remaining_disks(process, options, disk));
     Result<void> vouched;
-    if (!was_stale) vouched = co_await set->forget_staleness();
+    if (!was_stale) vouched = co_await set->clear_stale_flag();
     CO_TRY(vouched);
     for (const disks::Member& member : set->members()) {
         if (member.number == number) disk.replaces = member.id;

@@ -28,7 +28,7 @@ struct RemainingDisks {
     std::uint64_t last_used_ms = 0;  // a node that writes renews its labels each minute
 };
 // Takes no lock and writes nothing. Returns nullopt if no disk can be read.
-runtime::Task<std::optional<RemainingDisks>> look_at_remaining_disks(DiskOptions options);
+runtime::Task<std::optional<RemainingDisks>> inspect_remaining_disks(DiskOptions options);
 
 // `hamster recover -lost-disks`: the next start goes on with the remaining disks, as a recovery.
 runtime::Task<Result<void>> accept_lost_disks(Process process, Options options);

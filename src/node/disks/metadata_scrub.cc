@@ -37,7 +37,7 @@ void MetadataScrub::start(disks::DiskSet* set, meta::Replica* metadata,
 
 jobs::Step MetadataScrub::step(jobs::Job* job) {
     if (!std::exchange(has_begun_, true)) {
-        co_await set_->remember_essentials();
+        co_await set_->cache_essential_files();
         if (!is_asked_) co_return jobs::Next::idle().after(kFirstMetadataScrubAfter);
     }
     is_asked_ = false;

@@ -6,7 +6,7 @@
 #include "base/log.h"
 #include "meta/schema/disks.h"
 #include "node/disks/rules.h"
-#include "node/waiting.h"
+#include "node/startup_wait.h"
 #include "objects/data_path.h"
 
 namespace hamster::node {
@@ -16,14 +16,14 @@ using runtime::Task;
 void NodeDisks::start(jobs::Group* group) {
     if (set_ == nullptr) return;
     group->add({.name = "disk-rows", .is_chore = true, .step = [this](jobs::Job*) {
-                    return keep_rows();
+                    return update_rows();
                 }});
 }
 
 Task<Result<void>> NodeDisks::wait_for_first_layout(objects::DataPath* data_path) {
     constexpr runtime::Micros kLookEvery = std::chrono::milliseconds(20);
-    Waiting waiting(control_, options_);
-    while (bays_->all().size() > 1 && cluster_->roster().nodes().size() == 1) {
+    StartupWait waiting(control_, options_);
+    while (supervisor_->all().size() > 1 && cluster_->roster().nodes().size() == 1) {
         CO_TRY_ASSIGN(const proto::Layout layout, metadata_->here().layout());
         CO_TRY_ASSIGN(const std::uint64_t blobs, metadata_->here().blobs_held(node_));
         if (layout.version() > 1 || blobs > 0) break;  // it has served before
@@ -35,7 +35,7 @@ Task<Result<void>> NodeDisks::wait_for_first_layout(objects::DataPath* data_path
         const std::string why = is_late ? "it shares out the shards among its disks" : "";
         CO_TRY(co_await waiting.pause(why, kLookEvery));
     }
-    if (has_labels(*options_)) bays_->read_parity();
+    if (has_labels(*options_)) supervisor_->read_parity();
     co_return Result<void>{};
 }
 
@@ -53,9 +53,9 @@ Task<Result<void>> NodeDisks::commit(proto::Command command) {
     co_return Result<void>{};
 }
 
-jobs::Step NodeDisks::keep_rows() {
+jobs::Step NodeDisks::update_rows() {
     const proto::Node* const known = cluster_->self();
-    if (known == nullptr || (known->disks().empty() && bays_->all().rbegin()->first == 1)) {
+    if (known == nullptr || (known->disks().empty() && supervisor_->all().rbegin()->first == 1)) {
         co_return jobs::Next::idle();
     }
     if (metadata_->level() < meta::kHasDisksFrom) {
@@ -66,15 +66,18 @@ jobs::Step NodeDisks::keep_rows() {
     if (metadata_->driver().core().leader().is_zero()) co_return jobs::Next::waits_for("a leader");
     // One disk that cannot be dealt with holds up no other.
     Result<void> all;
-    if (!news_among(rows_of(set_->members(), *options_), self).empty()) all = co_await announce();
+    if (!changed_disk_rows(rows_of(set_->members(), *options_), self).empty())
+        all = co_await announce();
     for (const proto::Disk& row : self.disks()) {
-        auto kept = co_await keep_state(row);
+        auto kept = co_await update_state(row);
         if (all) all = std::move(kept);
     }
-    const auto bays = bays_->all();
-    for (const auto& [number, bay] : bays) {
-        if (bay->state == Bay::State::kClosing || !was_removed(self, row_of(bay->member))) continue;
-        auto gone = co_await let_go(bay);
+    const auto supervisor = supervisor_->all();
+    for (const auto& [number, supervised] : supervisor) {
+        if (supervised->state == SupervisedDisk::State::kClosing ||
+            !was_removed(self, row_of(supervised->member)))
+            continue;
+        auto gone = co_await release_disk(supervised);
         if (all) all = std::move(gone);
     }
     CO_TRY(all);
@@ -83,11 +86,12 @@ jobs::Step NodeDisks::keep_rows() {
 
 void NodeDisks::steer_mirrors(const proto::Node& self) {
     std::vector<base::DiskId> avoided;
-    for (const BayPtr& bay : bays_->in_use()) {
-        const auto row = meta::find_disk(self, bay->member.id);
+    for (const SupervisedDiskPtr& supervised : supervisor_->in_use()) {
+        const auto row = meta::find_disk(self, supervised->member.id);
         const bool leaves = row && (row->state() != proto::Disk::ACTIVE ||
                                     meta::replacement_of(self, *row) != nullptr);
-        if (leaves || !bay->disk->watch().reason().empty()) avoided.push_back(bay->member.id);
+        if (leaves || !supervised->disk->watch().reason().empty())
+            avoided.push_back(supervised->member.id);
     }
     set_->avoid(std::move(avoided));
 }
@@ -97,10 +101,11 @@ Task<Result<void>> NodeDisks::announce() {
     proto::Command command;
     proto::PutDisks& put = *command.mutable_put_disks();
     put.set_node_id(std::string(node_.view()));
-    for (proto::Disk& row : news_among(rows_of(set_->members(), *options_), self)) {
+    for (proto::Disk& row : changed_disk_rows(rows_of(set_->members(), *options_), self)) {
         // The layout must not name a disk before the data path knows it. Later numbers wait too.
-        const BayPtr bay = bays_->find(meta::disk_id_of(row));
-        if (!bay || (bay->state == Bay::State::kOpening && row.number() > self.last_disk_number()))
+        const SupervisedDiskPtr supervised = supervisor_->find(meta::disk_id_of(row));
+        if (!supervised || (supervised->state == SupervisedDisk::State::kOpening &&
+                            row.number() > self.last_disk_number()))
             break;
         *put.add_disks() = std::move(row);
     }
@@ -108,12 +113,13 @@ Task<Result<void>> NodeDisks::announce() {
     co_return co_await commit(std::move(command));
 }
 
-Task<Result<void>> NodeDisks::keep_state(proto::Disk row) {
-    const BayPtr bay = bays_->find(meta::disk_id_of(row));
+Task<Result<void>> NodeDisks::update_state(proto::Disk row) {
+    const SupervisedDiskPtr supervised = supervisor_->find(meta::disk_id_of(row));
     const auto lasts = out_for(row);
     const bool dies =
         row.state() == proto::Disk::ACTIVE && lasts && why_not_rebuilt(*lasts).empty();
-    const bool returns = row.state() == proto::Disk::DEAD && bay && bays_->has_proved_itself(*bay);
+    const bool returns = row.state() == proto::Disk::DEAD && supervised &&
+                         supervisor_->has_passed_probation(*supervised);
     if (!dies && !returns) co_return Result<void>{};
     proto::Command command;
     proto::SetDiskState& change = *command.mutable_set_disk_state();
@@ -132,20 +138,20 @@ Task<Result<void>> NodeDisks::keep_state(proto::Disk row) {
     co_return Result<void>{};
 }
 
-Task<Result<void>> NodeDisks::let_go(BayPtr bay) {
+Task<Result<void>> NodeDisks::release_disk(SupervisedDiskPtr supervised) {
     CO_TRY_ASSIGN(auto self, co_await read_self());
-    if (!was_removed(self, row_of(bay->member))) co_return Result<void>{};
-    auto removed = co_await set_->remove(bay->member.id);
+    if (!was_removed(self, row_of(supervised->member))) co_return Result<void>{};
+    auto removed = co_await set_->remove(supervised->member.id);
     if (!removed && set_->must_reopen()) co_return Result<void>{};  // after the store has moved
     CO_TRY(removed);
-    bays_->follow_set();
-    (void)co_await bays_->wait_for(bay);
-    bays_->follow_set();
-    LOG_INFO("disks", "disk {} is removed: it can be unmounted", bay->text());
+    supervisor_->sync_with_set();
+    (void)co_await supervisor_->wait_for(supervised);
+    supervisor_->sync_with_set();
+    LOG_INFO("disks", "disk {} is removed: it can be unmounted", supervised->text());
     const std::shared_ptr<runtime::Drive> fast = set_->fast_drive();
-    if (fast && bay->state == Bay::State::kOut) {
+    if (fast && supervised->state == SupervisedDisk::State::kOut) {
         (void)co_await remove_tree(&fast->disk(),
-                                   fmt::format("{}/{}", kIndexesDir, bay->member.id.hex()));
+                                   fmt::format("{}/{}", kIndexesDir, supervised->member.id.hex()));
     }
     co_return Result<void>{};
 }
@@ -160,12 +166,12 @@ Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
             fmt::format("a node has {} disks at most: replace one, or start another node",
                         meta::kMaxDisks));
     }
-    // Until keep_rows() has let go of a removed disk, the set would take it back as what it was.
-    const auto is_removed = [&self](const auto& bay) {
-        return was_removed(*self, row_of(bay.second->member));
+    // Until update_rows() has let go of a removed disk, the set would take it back as what it was.
+    const auto is_removed = [&self](const auto& supervised) {
+        return was_removed(*self, row_of(supervised.second->member));
     };
     const runtime::Time late = control_->clock.now() + std::chrono::seconds(5);
-    while (!self->disks().empty() && std::ranges::any_of(bays_->all(), is_removed) &&
+    while (!self->disks().empty() && std::ranges::any_of(supervisor_->all(), is_removed) &&
            !set_->must_reopen() && control_->clock.now() < late) {
         co_await control_->clock.sleep(std::chrono::milliseconds(20));
     }
@@ -177,10 +183,10 @@ Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
     wanted.after_number = self->last_disk_number();
     CO_TRY_ASSIGN(auto added, co_await set_->add(std::move(wanted)));
     added.drive.reset();
-    bays_->follow_set();
-    const BayPtr bay = bays_->find(added.id);
+    supervisor_->sync_with_set();
+    const SupervisedDiskPtr supervised = supervisor_->find(added.id);
     Result<void> done = fail(Code::kUnavailable, "the node is stopping");
-    if (bay) done = co_await bays_->wait_for(bay);
+    if (supervised) done = co_await supervisor_->wait_for(supervised);
     if (done) done = co_await announce();
     if (done) self = co_await read_self();
     if (const auto row = done && self ? meta::find_disk(*self, added.id) : std::nullopt)
@@ -193,15 +199,15 @@ Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
 }
 
 Task<Result<void>> NodeDisks::accept(base::DiskId disk) {
-    const BayPtr bay = bays_->find(disk);
-    if (!bay)
+    const SupervisedDiskPtr supervised = supervisor_->find(disk);
+    if (!supervised)
         co_return fail(
             Code::kNotFound,
             "this node does not know where that disk is: name its path with `hamster disk add`");
-    if (!bay->is_in_use()) {
-        CO_TRY(co_await bays_->retry_now(bay));
+    if (!supervised->is_in_use()) {
+        CO_TRY(co_await supervisor_->retry_now(supervised));
     }
-    const std::shared_ptr<OpenDisk> open = bay->disk;
+    const std::shared_ptr<OpenDisk> open = supervised->disk;
     co_return co_await open->watch().accept();
 }
 

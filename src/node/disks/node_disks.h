@@ -3,25 +3,26 @@
 // been out of use for too long, so that its shards are rebuilt elsewhere, marks it ACTIVE when it
 // works again, and releases disks that were removed from the cluster.
 //
-// Opening and closing the disks is left to the disk supervisor (bays.h). Runs on the control loop.
+// Opening and closing the disks is left to the disk supervisor (disk_supervisor.h). Runs on the
+// control loop.
 #pragma once
 
 #include <map>
 
 #include "admin/disk_control.h"
-#include "node/disks/bays.h"
+#include "node/disks/disk_supervisor.h"
 
 namespace hamster::node {
 
 class NodeDisks final : public admin::DiskControl {
   public:
     // The pointers outlive it.
-    NodeDisks(runtime::World* control, const Options* options, Bays* bays, base::NodeId node,
-              meta::Replica* metadata, cluster::Cluster* cluster)
+    NodeDisks(runtime::World* control, const Options* options, DiskSupervisor* supervisor,
+              base::NodeId node, meta::Replica* metadata, cluster::Cluster* cluster)
         : control_(control),
           options_(options),
           set_(options->disks.set),
-          bays_(bays),
+          supervisor_(supervisor),
           node_(node),
           metadata_(metadata),
           cluster_(cluster),
@@ -31,14 +32,14 @@ class NodeDisks final : public admin::DiskControl {
     // Waits until a new single-node cluster has a layout over all its disks; without one it would
     // store bodies on one disk. Returns kClosed if the node is asked to stop.
     runtime::Task<Result<void>> wait_for_first_layout(objects::DataPath* data_path);
-    Bays& bays() { return *bays_; }
+    DiskSupervisor& supervisor() { return *supervisor_; }
 
     [[nodiscard]] Sums sums() const override;
     [[nodiscard]] std::optional<shards::Stats> stats_of(base::DiskId disk) const override;
     [[nodiscard]] std::vector<proto::DiskHealth> health() const override;
     [[nodiscard]] std::optional<proto::MirrorHealth> mirrors() const override;
     [[nodiscard]] const FileDamage& file_damage() const override {
-        return bays_->metadata_scrub().damage();
+        return supervisor_->metadata_scrub().damage();
     }
     [[nodiscard]] std::vector<std::string> named_paths() const override {
         return options_->disks.paths;
@@ -48,17 +49,17 @@ class NodeDisks final : public admin::DiskControl {
     runtime::Task<Result<void>> accept(base::DiskId disk) override;
 
   private:
-    jobs::Step keep_rows();
+    jobs::Step update_rows();
     // Returns this node's row by a linearizable read.
     runtime::Task<Result<proto::Node>> read_self();
     runtime::Task<Result<void>> commit(proto::Command command);
     runtime::Task<Result<void>> announce();
-    runtime::Task<Result<void>> keep_state(proto::Disk row);
-    runtime::Task<Result<void>> let_go(BayPtr bay);
+    runtime::Task<Result<void>> update_state(proto::Disk row);
+    runtime::Task<Result<void>> release_disk(SupervisedDiskPtr supervised);
     void steer_mirrors(const proto::Node& self);
 
     // node_disks_status.cc
-    [[nodiscard]] proto::DiskHealth health_of(const Bay& bay) const;
+    [[nodiscard]] proto::DiskHealth health_of(const SupervisedDisk& supervised) const;
     [[nodiscard]] Result<runtime::DiskSpace> space() const;
     // Returns how long the disk has been out of use, or nullopt if it is in use or being opened.
     [[nodiscard]] std::optional<runtime::Micros> out_for(const proto::Disk& row) const;
@@ -67,7 +68,7 @@ class NodeDisks final : public admin::DiskControl {
     runtime::World* control_;
     const Options* options_;
     disks::DiskSet* set_;  // may be null
-    Bays* bays_;
+    DiskSupervisor* supervisor_;
     const base::NodeId node_;
     meta::Replica* metadata_;
     cluster::Cluster* cluster_;

@@ -61,7 +61,7 @@ Result<runtime::DiskSpace> NodeDisks::space() const {
 admin::DiskControl::Sums NodeDisks::sums() const {
     Sums sums;
     sums.space = space();
-    const std::vector<BayPtr> used = bays_->in_use();
+    const std::vector<SupervisedDiskPtr> used = supervisor_->in_use();
     if (used.empty()) {
         sums.failure = "all its disks are out of use";
         return sums;
@@ -69,46 +69,47 @@ admin::DiskControl::Sums NodeDisks::sums() const {
     sums.failure = used.front()->disk->watch().failure();
     sums.degraded = used.front()->disk->watch().reason();
     std::size_t with_room = 0;
-    for (const BayPtr& bay : used) {
-        add_stats(bay->disk->store().stats(), &sums.stats);
-        if (!bay->disk->store().is_full()) ++with_room;
-        if (bay->disk->watch().failure().empty()) sums.failure.clear();
-        if (bay->disk->watch().reason().empty()) sums.degraded.clear();
+    for (const SupervisedDiskPtr& supervised : used) {
+        add_stats(supervised->disk->store().stats(), &sums.stats);
+        if (!supervised->disk->store().is_full()) ++with_room;
+        if (supervised->disk->watch().failure().empty()) sums.failure.clear();
+        if (supervised->disk->watch().reason().empty()) sums.degraded.clear();
     }
     // A body with parity is acknowledged by two disks at least.
-    const bool needs_two = cluster_->roster().nodes().size() == 1 && bays_->parity() > 0;
+    const bool needs_two = cluster_->roster().nodes().size() == 1 && supervisor_->parity() > 0;
     sums.is_full = with_room < used.size() && with_room < (needs_two ? 2U : 1U);
     return sums;
 }
 
 std::optional<shards::Stats> NodeDisks::stats_of(base::DiskId disk) const {
-    const BayPtr bay = bays_->find(disk);
-    if (!bay || !bay->is_in_use()) return std::nullopt;
-    return bay->disk->store().stats();
+    const SupervisedDiskPtr supervised = supervisor_->find(disk);
+    if (!supervised || !supervised->is_in_use()) return std::nullopt;
+    return supervised->disk->store().stats();
 }
 
 std::optional<runtime::Micros> NodeDisks::out_for(const proto::Disk& row) const {
-    const BayPtr bay = bays_->find(meta::disk_id_of(row));
-    if (bay && !bay->is_out()) return std::nullopt;
-    return control_->clock.now() - (bay ? bay->out_since.value_or(bay->since) : made_);
+    const SupervisedDiskPtr supervised = supervisor_->find(meta::disk_id_of(row));
+    if (supervised && !supervised->is_out()) return std::nullopt;
+    return control_->clock.now() -
+           (supervised ? supervised->out_since.value_or(supervised->since) : made_);
 }
 
 std::string NodeDisks::why_not_rebuilt(runtime::Micros lasts) const {
-    Absence absence{.lasts = lasts, .parity = bays_->parity()};
+    Absence absence{.lasts = lasts, .parity = supervisor_->parity()};
     if (const proto::Node* const self = cluster_->self()) {
         for (const proto::Disk& row : self->disks()) {
             // A disk that can still be read is no sign of a failed controller or a missing mount.
-            const BayPtr bay = bays_->find(meta::disk_id_of(row));
-            if (bay && bay->state == Bay::State::kReadOnly) continue;
+            const SupervisedDiskPtr supervised = supervisor_->find(meta::disk_id_of(row));
+            if (supervised && supervised->state == SupervisedDisk::State::kReadOnly) continue;
             if (row.state() == proto::Disk::ACTIVE && out_for(row)) ++absence.undecided;
         }
     }
     return rebuild_waits_for(absence, options_->disks.rebuild_after);
 }
 
-proto::DiskHealth NodeDisks::health_of(const Bay& bay) const {
+proto::DiskHealth NodeDisks::health_of(const SupervisedDisk& supervised) const {
     proto::DiskHealth one;
-    const disks::Member& member = bay.member;
+    const disks::Member& member = supervised.member;
     *one.mutable_disk() = row_of(member);
     one.set_is_mirror(member.is_mirror);
     one.set_has_store(member.has_store);
@@ -116,14 +117,15 @@ proto::DiskHealth NodeDisks::health_of(const Bay& bay) const {
     one.set_is_rotational(member.device.is_rotational);
     one.set_is_unnamed(member.is_unnamed);
     // The next look may be a moment away.
-    const runtime::Drive* const drive = bay.disk ? bay.disk->drive() : nullptr;
+    const runtime::Drive* const drive = supervised.disk ? supervised.disk->drive() : nullptr;
     const std::string cut = drive != nullptr ? drive->why_cut_off() : "";
-    if (bay.is_out() || !cut.empty()) {
+    if (supervised.is_out() || !cut.empty()) {
         one.set_state(member.is_missing ? proto::DiskHealth::MISSING : proto::DiskHealth::FAILED);
-        one.set_reason(bay.is_out() ? member.why_out : cut);
-        one.set_is_read_only(bay.state == Bay::State::kReadOnly && bay.read_only->works());
-    } else if (bay.is_in_use()) {
-        describe_use(bay.disk.get(), &one);
+        one.set_reason(supervised.is_out() ? member.why_out : cut);
+        one.set_is_read_only(supervised.state == SupervisedDisk::State::kReadOnly &&
+                             supervised.read_only->works());
+    } else if (supervised.is_in_use()) {
+        describe_use(supervised.disk.get(), &one);
     } else {
         one.set_state(proto::DiskHealth::OPENING);
     }
@@ -132,7 +134,8 @@ proto::DiskHealth NodeDisks::health_of(const Bay& bay) const {
 
 std::vector<proto::DiskHealth> NodeDisks::health() const {
     std::map<std::uint32_t, proto::DiskHealth> by_number;
-    for (const auto& [number, bay] : bays_->all()) by_number[number] = health_of(*bay);
+    for (const auto& [number, supervised] : supervisor_->all())
+        by_number[number] = health_of(*supervised);
     const proto::Node* const self = cluster_->self();
     for (const proto::Disk& row :
          self != nullptr ? meta::disks_of(*self) : std::vector<proto::Disk>()) {

@@ -37,8 +37,8 @@ OpenDisk::OpenDisk(runtime::World* control, jobs::Runner* runner, const Options*
     }
     sized_ = own.shards;
     sized_.must_exist = !member.is_new;
-    reserve_ = std::make_unique<Reserve>(&world_, runner, own.reserve_file_bytes,
-                                         options->meta.wal_file_bytes);
+    reserve_ = std::make_unique<SpaceReserve>(&world_, runner, own.reserve_file_bytes,
+                                              options->meta.wal_file_bytes);
 }
 
 Task<Result<void>> OpenDisk::open_store(std::size_t stores, base::Metrics* metrics) {
@@ -61,10 +61,10 @@ Task<Result<void>> OpenDisk::open_store(std::size_t stores, base::Metrics* metri
     co_return Result<void>{};
 }
 
-Task<void> OpenDisk::open_watch(disks::Watch::Links links, base::Metrics* metrics) {
-    watch_ = std::make_unique<disks::Watch>(&world_, runner_,
-                                            std::chrono::milliseconds(options_->disk_probe_ms),
-                                            std::move(links), metrics);
+Task<void> OpenDisk::open_watch(disks::HealthMonitor::Links links, base::Metrics* metrics) {
+    watch_ = std::make_unique<disks::HealthMonitor>(
+        &world_, runner_, std::chrono::milliseconds(options_->disk_probe_ms), std::move(links),
+        metrics);
     co_await watch_->load();
 }
 

@@ -1,16 +1,16 @@
-// The resources of one disk while it is in use: its space reserve (node/reserve.h), its shard store
-// and its health monitor (disks::Watch). The disk supervisor creates one each time it takes a disk
-// into use; recovery also uses it to read a disk's shards. Call stop() before destroying it. Runs
-// on the control loop.
+// The resources of one disk while it is in use: its space reserve (node/space_reserve.h), its shard
+// store and its health monitor (disks::HealthMonitor). The disk supervisor creates one each time it
+// takes a disk into use; recovery also uses it to read a disk's shards. Call stop() before
+// destroying it. Runs on the control loop.
 #pragma once
 
 #include <functional>
 #include <memory>
 
 #include "disks/disk_set.h"
-#include "disks/watch.h"
+#include "disks/health_monitor.h"
 #include "node/node.h"
-#include "node/reserve.h"
+#include "node/space_reserve.h"
 
 namespace hamster::node {
 
@@ -28,7 +28,7 @@ class OpenDisk {
     void accept_no_loss() { sized_.accept_lost_segments = false; }
     // `stores` is the number of shard stores that share the node's budgets.
     runtime::Task<Result<void>> open_store(std::size_t stores, base::Metrics* metrics);
-    runtime::Task<void> open_watch(disks::Watch::Links links, base::Metrics* metrics);
+    runtime::Task<void> open_watch(disks::HealthMonitor::Links links, base::Metrics* metrics);
     void start(std::function<bool()> log_waits);
     // Both are idempotent.
     runtime::Task<void> stop_store();
@@ -41,9 +41,9 @@ class OpenDisk {
     runtime::World* world() { return &world_; }
     [[nodiscard]] runtime::Drive* drive() const { return drive_.get(); }
     [[nodiscard]] Result<runtime::DiskSpace> space() const { return world_.disk.space(); }
-    Reserve& reserve() { return *reserve_; }
+    SpaceReserve& reserve() { return *reserve_; }
     shards::Store& store() { return *store_; }
-    disks::Watch& watch() { return *watch_; }
+    disks::HealthMonitor& watch() { return *watch_; }
 
   private:
     jobs::Runner* runner_;
@@ -53,9 +53,9 @@ class OpenDisk {
     std::shared_ptr<runtime::Drive> fast_;
     runtime::World world_;
     shards::Options sized_;
-    std::unique_ptr<Reserve> reserve_;
+    std::unique_ptr<SpaceReserve> reserve_;
     std::unique_ptr<shards::Store> store_;
-    std::unique_ptr<disks::Watch> watch_;
+    std::unique_ptr<disks::HealthMonitor> watch_;
     bool is_store_stopped_ = false;
     bool is_stopped_ = false;
 };

@@ -72,7 +72,7 @@ bool was_removed(const proto::Node& self, const proto::Disk& disk) {
            std::ranges::count(self.disks(), disk.number(), &proto::Disk::number) == 0;
 }
 
-std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::Node& self) {
+std::vector<proto::Disk> changed_disk_rows(std::vector<proto::Disk> seen, const proto::Node& self) {
     std::uint64_t smallest = UINT64_MAX;
     for (const proto::Disk& disk : seen) {
         if (disk.capacity_bytes() != 0) smallest = std::min(smallest, disk.capacity_bytes());

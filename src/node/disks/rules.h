@@ -24,7 +24,7 @@ bool share_file_system(const disks::Member& a, const disks::Member& b);
 
 bool was_removed(const proto::Node& self, const proto::Disk& disk);
 // Returns the disks of `seen` that the node's row lacks or describes differently.
-std::vector<proto::Disk> news_among(std::vector<proto::Disk> seen, const proto::Node& self);
+std::vector<proto::Disk> changed_disk_rows(std::vector<proto::Disk> seen, const proto::Node& self);
 
 struct Absence {
     runtime::Micros lasts{0};

@@ -17,16 +17,16 @@ TEST(DiskRules, OnlyNewsAreAnnounced) {
     proto::Node self;
     *self.add_disks() = numbered_disk(1, 1000);
     self.set_last_disk_number(2);
-    EXPECT_TRUE(news_among({numbered_disk(1, 1050), numbered_disk(2, 1000)}, self).empty());
-    EXPECT_EQ(news_among({numbered_disk(1, 2000)}, self).size(), 1U);
+    EXPECT_TRUE(changed_disk_rows({numbered_disk(1, 1050), numbered_disk(2, 1000)}, self).empty());
+    EXPECT_EQ(changed_disk_rows({numbered_disk(1, 2000)}, self).size(), 1U);
 
     proto::Disk moved = numbered_disk(1, 1050);
     moved.set_path("/elsewhere");
-    EXPECT_EQ(news_among({moved}, self).at(0).capacity_bytes(), 1000U);
+    EXPECT_EQ(changed_disk_rows({moved}, self).at(0).capacity_bytes(), 1000U);
 
     // After a recovery to older metadata, d3 is out of use. It must not come to look removed.
     const auto news =
-        news_among({numbered_disk(1, 0), numbered_disk(3, 0), numbered_disk(4, 500)}, self);
+        changed_disk_rows({numbered_disk(1, 0), numbered_disk(3, 0), numbered_disk(4, 500)}, self);
     ASSERT_EQ(news.size(), 2U);
     EXPECT_EQ(news[0].number(), 3U);
     EXPECT_EQ(news[0].capacity_bytes(), 500U);
@@ -36,9 +36,10 @@ TEST(DiskRules, NoShardsMoveBecauseANeighbourOnTheDeviceIsOut) {
     proto::Node self;
     for (const std::uint32_t number : {1U, 2U})
         (*self.add_disks() = numbered_disk(number, 500)).set_shares_with(1);
-    EXPECT_EQ(
-        news_among({numbered_disk(1, 0), numbered_disk(2, 1000)}, self).at(0).capacity_bytes(),
-        500U);
+    EXPECT_EQ(changed_disk_rows({numbered_disk(1, 0), numbered_disk(2, 1000)}, self)
+                  .at(0)
+                  .capacity_bytes(),
+              500U);
 }
 
 TEST(DiskRules, VolumesThatOverlapHaveTheirOwnRoom) {

@@ -40,7 +40,7 @@ runtime::Task<Result<proto::ClusterStatus>> space_for_shards(const admin::Backen
                                                              const disks::DiskSet* set) {
     if (node->state != admin::State::kServing)
         co_return fail(Code::kUnavailable, "the node starts or stops");
-    auto status = co_await node->cluster->keeper().status(cluster::LiveFrom::kCensus);
+    auto status = co_await node->cluster->controller().status(cluster::LiveFrom::kCensus);
     if (!status || std::ranges::none_of(status->members(), has_several_disks)) co_return status;
     Result<std::uint64_t> size = 0;
     if (set != nullptr && set->has_labels()) {
@@ -52,7 +52,7 @@ runtime::Task<Result<proto::ClusterStatus>> space_for_shards(const admin::Backen
     for (proto::ClusterStatus::Member& member : *status->mutable_members()) {
         for (proto::DiskHealth& disk : *member.mutable_health()->mutable_disks()) {
             const std::uint64_t kept =
-                disks::room_for_roles(*size, disk.is_mirror(), disk.has_store());
+                disks::space_for_roles(*size, disk.is_mirror(), disk.has_store());
             disk.set_free_bytes(disk.free_bytes() - std::min(disk.free_bytes(), kept));
         }
     }

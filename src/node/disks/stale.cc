@@ -7,14 +7,14 @@
 #include "base/log.h"
 #include "base/reached.h"
 #include "cluster/membership/epoch.h"
+#include "cluster/membership/rollback_file.h"
 #include "cluster/membership/survey.h"
-#include "cluster/membership/witness_file.h"
 #include "disks/disk_set.h"
 #include "meta/recovery/rebuild_store.h"
-#include "node/aside.h"
 #include "node/recover.h"
 #include "node/sealing.h"
-#include "node/waiting.h"
+#include "node/set_aside.h"
+#include "node/startup_wait.h"
 #include "raft/vote.h"
 
 namespace hamster::node {
@@ -44,7 +44,7 @@ Task<Result<void>> go_on_alone(runtime::World* control, meta::GroupOptions group
     CO_TRY_ASSIGN(auto found, co_await inspect_left(control, std::move(group)));
     const meta::PastState state{proto::Recovery::STORE, found.last.index, found.stamp_ms,
                                 found.date_offset_ms};
-    co_return co_await meta::write_verdict(control, std::string(kMetaDir), state, 0);
+    co_return co_await meta::write_recovery_decision(control, std::string(kMetaDir), state, 0);
 }
 
 // Treats the node like one that was rolled back: until it has caught up, its vote counts only where
@@ -57,18 +57,19 @@ Task<Result<void>> weaken_vote(runtime::World* control) {
     const raft::Vote weak{term, base::NodeId{}, term, base::NodeId{}};
     CO_TRY(co_await raft::store_vote(disk, path, weak));
     CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(disk));
-    proto::Witnessed seen = co_await cluster::load_witnessed(disk, epoch);
+    proto::Witnessed seen = co_await cluster::load_rollback_file(disk, epoch);
     proto::Witnessed::Return& back = *seen.mutable_last_return();
     if (back.is_over()) back.Clear();
     back.set_term(term.value);
     back.set_at_ms(control->clock.unix_ms());
-    co_return co_await cluster::store_witnessed(disk, std::move(seen));
+    co_return co_await cluster::store_rollback_file(disk, std::move(seen));
 }
 
 // Returns whether the others have a leader. With `needs_all`, it returns false only if all of them
 // respond, because the rollback detector then finds out whether this node lacks entries.
-Task<Result<bool>> hear_others(runtime::World* control, const Options* options, base::NodeId self,
-                               proto::Acquaintances known, bool needs_all) {
+Task<Result<bool>> do_others_have_leader(runtime::World* control, const Options* options,
+                                         base::NodeId self, proto::Acquaintances known,
+                                         bool needs_all) {
     CO_TRY_ASSIGN(auto credentials, co_await cluster::load_credentials(
                                         &control->disk, unsealer_of(control, *options)));
     CO_TRY_ASSIGN(auto epoch, co_await cluster::load_epoch(&control->disk));
@@ -77,7 +78,7 @@ Task<Result<bool>> hear_others(runtime::World* control, const Options* options, 
         const auto id = base::NodeId::from_bytes(node.node_id());
         if (id && *id != self) nodes[*id] = node;
     }
-    Waiting waiting(control, options);
+    StartupWait waiting(control, options);
     for (int rounds = 0; rounds < kRoundsWithoutLeader;) {
         CO_TRY(co_await waiting.pause(
             "the disks that are left may have older metadata, so this node waits for the others. " +
@@ -96,10 +97,10 @@ Task<Result<bool>> hear_others(runtime::World* control, const Options* options, 
 Task<Result<void>> draw_consequences(runtime::World* control, const Options* options,
                                      Identity* identity) {
     runtime::Disk* const disk = &control->disk;
-    CO_TRY_ASSIGN(auto verdict, co_await meta::read_verdict(disk, std::string(kMetaDir)));
+    CO_TRY_ASSIGN(auto verdict, co_await meta::read_recovery_decision(disk, std::string(kMetaDir)));
     CO_TRY_ASSIGN(auto has_any, co_await has_metadata(disk));
     if (verdict || !has_any) co_return Result<void>{};
-    CO_TRY_ASSIGN(auto known, co_await cluster::load_acquaintances(disk));
+    CO_TRY_ASSIGN(auto known, co_await cluster::load_known_members(disk));
     meta::GroupOptions group = options->meta;
     group.is_newcomer = identity->is_newcomer;
     if (known.nodes_size() <= 1) co_return co_await go_on_alone(control, std::move(group));
@@ -108,8 +109,8 @@ Task<Result<void>> draw_consequences(runtime::World* control, const Options* opt
     const auto found = co_await inspect_left(control, std::move(group));
     const auto is_other = [identity](const base::NodeId& id) { return id != identity->node; };
     const bool others_vote = found && std::ranges::any_of(found->members.voters, is_other);
-    CO_TRY_ASSIGN(auto is_led,
-                  co_await hear_others(control, options, identity->node, known, !others_vote));
+    CO_TRY_ASSIGN(auto is_led, co_await do_others_have_leader(control, options, identity->node,
+                                                              known, !others_vote));
     if (!is_led && others_vote) {
         base::reached("node.lost-disks-without-leader");
         co_return co_await weaken_vote(control);
@@ -122,12 +123,12 @@ Task<Result<void>> draw_consequences(runtime::World* control, const Options* opt
 
 }  // namespace
 
-Task<Result<void>> settle_staleness(runtime::World* control, const Options* options,
-                                    Identity* identity) {
+Task<Result<void>> resolve_staleness(runtime::World* control, const Options* options,
+                                     Identity* identity) {
     disks::DiskSet* const set = options->disks.set;
     if (set == nullptr || !set->may_be_stale()) co_return Result<void>{};
     CO_TRY(co_await draw_consequences(control, options, identity));
-    co_return co_await set->forget_staleness();
+    co_return co_await set->clear_stale_flag();
 }
 
 }  // namespace hamster::node

@@ -95,7 +95,7 @@ Task<Result<proto::Seal>> seal_for_current(admin::Backend* node, const BodySourc
         done = co_await node->key_ring->create(old.master());
     if (done) done = co_await node->key_ring->unlock(node->metadata->here(), old.master());
     CO_TRY(done);
-    CO_TRY_ASSIGN(proto::Seal seal, node->key_ring->seal(keys::Sealer{old.master()}, key));
+    CO_TRY_ASSIGN(proto::Seal seal, node->key_ring->seal(keys::SealingKey{old.master()}, key));
     seal.set_length_tag(old.length_tag());
     co_return seal;
 }
@@ -109,10 +109,11 @@ Task<Result<objects::StoredBody>> store_verified(admin::Backend* node, objects::
     }
     objects::StoredSource bytes(reader, old.size());
     reconcile::HashedSource hashed(&bytes);
-    const keys::Sealer sealer;
-    CO_TRY_ASSIGN(objects::StoredBody body, co_await node->data_path->store(
-                                                &hashed, old.size(), encrypts ? &sealer : nullptr));
-    if (!body.blob || objects::compare(hashed.take_hash(), old) != objects::Likeness::kSame) {
+    const keys::SealingKey sealing_key;
+    CO_TRY_ASSIGN(
+        objects::StoredBody body,
+        co_await node->data_path->store(&hashed, old.size(), encrypts ? &sealing_key : nullptr));
+    if (!body.blob || objects::compare(hashed.take_hash(), old) != objects::HashMatch::kSame) {
         co_await node->data_path->discard(std::move(body));
         co_return fail(Code::kCorrupt, "its shards give another body than was stored");
     }

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/ops/history.h"
+#include "admin/ops/second_history.h"
 #include "meta/view/view.h"
 
 namespace hamster::node {

@@ -135,7 +135,7 @@ class HistoryPass {
 };
 
 // The second history may have replaced the cluster secret.
-Task<void> add_secrets_of(HistoryPlace place, cluster::Unsealer unsealer,
+Task<void> add_secrets_of(HistoryLocation place, cluster::Unsealer unsealer,
                           crypto::SecretRing* ring) {
     for (const std::string_view name : {cluster::kSecretFile, cluster::kOtherSecretFile}) {
         auto file =
@@ -148,7 +148,7 @@ Task<void> add_secrets_of(HistoryPlace place, cluster::Unsealer unsealer,
     }
 }
 
-Task<Result<Findings>> examine_in_scratch(const Examination* how, HistoryPlace place) {
+Task<Result<Findings>> examine_in_scratch(const Examination* how, HistoryLocation place) {
     const auto goes_on = [job = how->job] { return job->goes_on(); };
     how->job->wait_for("a temporary copy of the other metadata");
     CO_TRY_ASSIGN(const auto rows,
@@ -169,7 +169,7 @@ Task<Result<Findings>> examine_in_scratch(const Examination* how, HistoryPlace p
 
 }  // namespace
 
-Task<Result<Findings>> examine_history(Examination how, HistoryPlace place) {
+Task<Result<Findings>> examine_history(Examination how, HistoryLocation place) {
     auto found = co_await examine_in_scratch(&how, std::move(place));
     (void)co_await remove_tree(&how.scratch->disk, std::string(kHistoryScratchDir));
     co_return found;

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "admin/backend.h"
-#include "admin/ops/history.h"
-#include "node/history/places.h"
+#include "admin/ops/second_history.h"
+#include "node/history/locations.h"
 
 namespace hamster::node {
 
@@ -33,6 +33,6 @@ struct Findings {
 };
 
 // A version that cannot be restored is no error, but is counted in the report.
-runtime::Task<Result<Findings>> examine_history(Examination how, HistoryPlace place);
+runtime::Task<Result<Findings>> examine_history(Examination how, HistoryLocation place);
 
 }  // namespace hamster::node

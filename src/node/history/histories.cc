@@ -5,7 +5,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "disks/set/former.h"
+#include "disks/set/former_disks.h"
 #include "meta/recovery/second_histories.h"
 #include "node/disks/open_disk.h"
 
@@ -230,7 +230,8 @@ void Histories::note_found(std::string_view disk_id, std::string_view root, Sour
 Task<bool> Histories::survey_disk(base::DiskId id, std::shared_ptr<runtime::Drive> drive) {
     const auto places = co_await histories_of_disk(&drive->disk());
     if (!places) co_return false;
-    for (const HistoryPlace& place : *places) note_found(id.view(), drive->path(), {place, drive});
+    for (const HistoryLocation& place : *places)
+        note_found(id.view(), drive->path(), {place, drive});
     co_return true;
 }
 
@@ -248,7 +249,7 @@ Task<void> Histories::survey(std::vector<disks::FormerDisk> former) {
         const bool is_listed = co_await survey_disk(disk.id, disk.drive);
         if (is_listed) listed.emplace(disk.id.view());
         if (!disk.has_other_history) continue;
-        const HistoryPlace place{
+        const HistoryLocation place{
             {&disk.drive->disk(), std::string(kMetaDir), std::string(kCheckpointsDir)}, ""};
         note_found(disk.id.view(), disk.drive->path(), {place, disk.drive, disk});
     }
@@ -257,7 +258,7 @@ Task<void> Histories::survey(std::vector<disks::FormerDisk> former) {
     if (mirrored) {
         const auto mirror = std::ranges::find_if(members, &disks::Member::is_mirror);
         const std::string root = mirror == members.end() ? "" : mirror->path;
-        for (const HistoryPlace& place : *mirrored) note_found("", root, {place});
+        for (const HistoryLocation& place : *mirrored) note_found("", root, {place});
         listed.emplace("");
         surveyed_ = std::move(drives);
     }

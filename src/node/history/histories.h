@@ -41,7 +41,7 @@ class Histories final : public admin::HistoryControl {
     // Where a history can be read during one step. No drive is held for longer, so that its file
     // system can be unmounted.
     struct Source {
-        HistoryPlace place;
+        HistoryLocation place;
         std::shared_ptr<runtime::Drive> drive = {};
         std::optional<disks::FormerDisk> unmoved = {};  // its meta/ has not been set aside
     };

@@ -3,7 +3,7 @@
 #include "base/encoding.h"
 #include "meta/schema/level.h"
 #include "objects/body_hash.h"
-#include "objects/compression/packing_source.h"
+#include "objects/compression/compressing_source.h"
 #include "objects/testing/framed.h"
 #include "objects/testing/sim_node.h"
 #include "runtime/prng.h"
@@ -90,8 +90,8 @@ TEST(Frames, AnotherPlainSizeIsRefused) {
 
 TEST(Frames, RandomOnesAreNotTriedButLongRepetitionsAreFound) {
     for (const std::size_t size : {kLeastPackedBytes, 4096UL, 100'000UL, kFrameBytes}) {
-        EXPECT_FALSE(Packer().is_worth_a_try(base::as_bytes(noise(size)))) << size;
-        EXPECT_TRUE(Packer().is_worth_a_try(base::as_bytes(noise(size, 0x7F)))) << size;
+        EXPECT_FALSE(Compressor().is_worth_a_try(base::as_bytes(noise(size)))) << size;
+        EXPECT_TRUE(Compressor().is_worth_a_try(base::as_bytes(noise(size, 0x7F)))) << size;
     }
     const std::string block = noise(50'001);
     std::string plain;
@@ -123,9 +123,9 @@ using Hint = std::optional<std::uint64_t>;
 Task<StoredBody> store_text(SimNode* node, std::string_view text, Hint hint,
                             Compression::Mode mode = Compression::ALSO_ENCRYPTED) {
     TextSource source(text);
-    const keys::Sealer sealer{"", node->own_key};
+    const keys::SealingKey sealing_key{"", node->own_key};
     auto stored =
-        co_await node->objects->store(&source, hint, node->encrypts ? &sealer : nullptr, mode);
+        co_await node->objects->store(&source, hint, node->encrypts ? &sealing_key : nullptr, mode);
     EXPECT_TRUE(source.has_ended);
     EXPECT_EQ(stored.value().size, text.size());
     co_return std::move(*stored);
@@ -199,7 +199,7 @@ Task<void> long_fixed_bodies(SimNode* node) {
     std::string out = head + "x";
     const std::string text = out;
     TextSource source(text);
-    PackingSource packing(&source, text.size(), &node->world->pool);
+    CompressingSource packing(&source, text.size(), &node->world->pool);
     const auto got = co_await packing.read(std::as_writable_bytes(std::span(out)));
     EXPECT_EQ(got, text.size());
     EXPECT_TRUE(packing.is_fixed_to(text.size()) && !source.has_ended);

@@ -77,13 +77,13 @@ base::Buffer zstd_pack(base::Bytes plain, std::size_t most) {
 
 }  // namespace
 
-bool Packer::is_worth_a_try(base::Bytes plain) const {
+bool Compressor::is_worth_a_try(base::Bytes plain) const {
     if (plain.size() < kLeastPackedBytes) return false;
     const bool is_due = plain_size_ / kFrameBytes % kTriedOneIn == kTriedOneIn / 2;
     return was_last_packed_ || is_due || !looks_random(plain);
 }
 
-base::Buffer Packer::add(base::Bytes plain, bool tries) {
+base::Buffer Compressor::add(base::Bytes plain, bool tries) {
     HAMSTER_ASSERT(!plain.empty() && plain.size() <= kFrameBytes, plain.size());
     HAMSTER_ASSERT(plain_size_ % kFrameBytes == 0, plain_size_);
     const std::uint64_t number = plain_size_ / kFrameBytes;
@@ -103,18 +103,18 @@ base::Buffer Packer::add(base::Bytes plain, bool tries) {
     return packed;
 }
 
-Result<Unpacker> Unpacker::of(std::uint64_t framed_size, std::uint64_t plain_size,
-                              ByteRange wanted) {
+Result<Decompressor> Decompressor::of(std::uint64_t framed_size, std::uint64_t plain_size,
+                                      ByteRange wanted) {
     HAMSTER_ASSERT(wanted.length > 0 && wanted.offset + wanted.length <= plain_size, wanted.offset,
                    wanted.length, plain_size);
     const std::uint64_t table = frame_table_bytes(plain_size);
     if (framed_size <= table || framed_size - table > plain_size) {
         return fail(Code::kCorrupt, "a compressed body has a length that cannot be");
     }
-    return Unpacker(framed_size, plain_size, wanted);
+    return Decompressor(framed_size, plain_size, wanted);
 }
 
-Unpacker::Unpacker(std::uint64_t framed_size, std::uint64_t plain_size, ByteRange wanted)
+Decompressor::Decompressor(std::uint64_t framed_size, std::uint64_t plain_size, ByteRange wanted)
     : framed_size_(framed_size),
       plain_size_(plain_size),
       table_at_(framed_size - frame_table_bytes(plain_size)),
@@ -127,12 +127,12 @@ Unpacker::Unpacker(std::uint64_t framed_size, std::uint64_t plain_size, ByteRang
     held_range_ = {table_at_ + first * kFrameEntryBytes, (last_ + 1 - first) * kFrameEntryBytes};
 }
 
-bool Unpacker::must_look_up() const {
+bool Decompressor::must_look_up() const {
     const bool wants_all = next_ == 0 && last_ == (plain_size_ - 1) / kFrameBytes;
     return held_.empty() && !is_short() && !wants_all;
 }
 
-std::vector<ByteRange> Unpacker::ranges() const {
+std::vector<ByteRange> Decompressor::ranges() const {
     if (is_short() || must_look_up()) return {held_range_};
     if (held_.empty()) return {held_range_, {0, table_at_}};
     const std::uint64_t begin = frame(next_).stored.offset;
@@ -140,22 +140,22 @@ std::vector<ByteRange> Unpacker::ranges() const {
     return {ByteRange{begin, last.offset + last.length - begin}};
 }
 
-std::size_t Unpacker::step_bytes() const {
+std::size_t Decompressor::step_bytes() const {
     if (held_.empty()) return held_range_.length;
     return is_short() ? 0 : frame(next_).stored.length;
 }
 
-std::size_t Unpacker::work_bytes() const {
+std::size_t Decompressor::work_bytes() const {
     if (held_.empty()) return 0;
     const Frame next = frame(next_);
     return next.stored.length < next.plain_bytes ? next.plain_bytes : 0;
 }
 
-std::uint64_t Unpacker::memory_bytes() const {
+std::uint64_t Decompressor::memory_bytes() const {
     return held_range_.length + (is_short() ? 0 : kFrameBytes) + std::min(plain_size_, kFrameBytes);
 }
 
-Unpacker::Frame Unpacker::frame(std::uint64_t number) const {
+Decompressor::Frame Decompressor::frame(std::uint64_t number) const {
     const std::uint64_t at = table_at_ + number * kFrameEntryBytes - held_range_.offset;
     HAMSTER_ASSERT(at + kFrameEntryBytes <= held_.size(), at, held_.size());
     const std::byte* const entry = held_.data() + at;
@@ -167,7 +167,7 @@ Unpacker::Frame Unpacker::frame(std::uint64_t number) const {
             base::load_le64(entry + 8) ^ number};
 }
 
-Result<void> Unpacker::check_table() const {
+Result<void> Decompressor::check_table() const {
     for (std::uint64_t number = next_; number <= last_; ++number) {
         const Frame one = frame(number);
         const std::uint64_t end = one.stored.offset + one.stored.length;
@@ -179,7 +179,7 @@ Result<void> Unpacker::check_table() const {
     return {};
 }
 
-Result<base::Buffer> Unpacker::step(base::Buffer stored) {
+Result<base::Buffer> Decompressor::step(base::Buffer stored) {
     HAMSTER_ASSERT(!is_done() && stored.size() == step_bytes(), stored.size());
     if (held_.empty()) {
         held_ = std::move(stored);

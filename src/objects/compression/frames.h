@@ -1,7 +1,7 @@
 // The format of a compressed body (docs/formats/compression.md). The body is cut into frames of 256
 // KiB, each compressed with zstd on its own if that pays. A table of offsets and hashes follows
-// them, so that a range can be read without decompressing the rest. `Packer` compresses and
-// `Unpacker` decompresses. They do no I/O; any thread may use one, but only one at a time.
+// them, so that a range can be read without decompressing the rest. `Compressor` compresses and
+// `Decompressor` decompresses. They do no I/O; any thread may use one, but only one at a time.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,7 @@ constexpr std::uint64_t frame_table_bytes(std::uint64_t plain_size) {
 }
 
 // Takes the frames of one body, in order.
-class Packer {
+class Compressor {
   public:
     // Estimates from a sample whether the next frame is compressible, in a microsecond or two.
     [[nodiscard]] bool is_worth_a_try(base::Bytes plain) const;
@@ -54,11 +54,11 @@ class Packer {
 
 // Produces a range of the plain bytes from the stored ones. It does not trust its input: all output
 // is verified, and anything else is kCorrupt. Do not use it after an error.
-class Unpacker {
+class Decompressor {
   public:
     // `framed_size`: frames and table. `wanted` is not empty, and lies within `plain_size`.
-    static Result<Unpacker> of(std::uint64_t framed_size, std::uint64_t plain_size,
-                               ByteRange wanted);
+    static Result<Decompressor> of(std::uint64_t framed_size, std::uint64_t plain_size,
+                                   ByteRange wanted);
 
     // The stored bytes to read now, which go to step() in this order.
     [[nodiscard]] std::vector<ByteRange> ranges() const;
@@ -82,7 +82,7 @@ class Unpacker {
         std::uint64_t seed = 0;
         std::uint64_t hash = 0;
     };
-    Unpacker(std::uint64_t framed_size, std::uint64_t plain_size, ByteRange wanted);
+    Decompressor(std::uint64_t framed_size, std::uint64_t plain_size, ByteRange wanted);
     // A short body is read in one request, because two would fetch the same slice.
     [[nodiscard]] bool is_short() const { return framed_size_ <= kFrameBytes; }
     [[nodiscard]] Frame frame(std::uint64_t number) const;

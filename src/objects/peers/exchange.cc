@@ -171,15 +171,15 @@ std::optional<bool> says_repair_disturbs(std::string_view payload) {
     if (!request || !request->has_repair_disturbs()) return std::nullopt;
     return request->repair_disturbs();
 }
-std::string encode_delays(limit::Delays delays) {
+std::string encode_delays(limit::LatencyCounts delays) {
     proto::KeepBlobsReply reply;
     reply.set_turns(delays.turns);
     reply.set_late_turns(delays.late);
     return reply.SerializeAsString();
 }
-Result<limit::Delays> decode_delays(std::string_view payload) {
+Result<limit::LatencyCounts> decode_delays(std::string_view payload) {
     TRY_ASSIGN(const auto reply, parse<proto::KeepBlobsReply>(payload));
-    return limit::Delays{reply.turns(), reply.late_turns()};
+    return limit::LatencyCounts{reply.turns(), reply.late_turns()};
 }
 
 std::string encode_stopping() {
@@ -193,7 +193,7 @@ bool says_stopping(std::string_view payload) {
 }
 
 // The slice goes behind the message as its field 8, so that it is not copied.
-base::Parcel encode_write(const SliceWrite& write, base::Buffer slice) {
+base::SplitMessage encode_write(const SliceWrite& write, base::Buffer slice) {
     HAMSTER_ASSERT(slice.size() <= shards::kSliceBytes && (write.is_last || !slice.empty()),
                    slice.size());
     const base::Hash128 hash = hash_of(write.address, slice.bytes());
@@ -210,7 +210,7 @@ base::Parcel encode_write(const SliceWrite& write, base::Buffer slice) {
     return {std::move(head), std::move(slice)};
 }
 
-Result<VerifiedWrite> decode_write(base::Parcel request) {
+Result<VerifiedWrite> decode_write(base::SplitMessage request) {
     std::string_view fields = request.head;
     const std::string before_body = slice_field_head(request.body.size());
     if (!fields.ends_with(before_body)) {
@@ -244,7 +244,7 @@ std::string encode_abandon(const shards::ShardId& shard, const base::DiskId& dis
     return request.SerializeAsString();
 }
 
-std::string encode_intake(const Intake& intake) {
+std::string encode_probe_reply(const ProbeReply& intake) {
     proto::KeepBlobsReply reply;
     reply.set_is_full(intake.is_full);
     // Older releases know nothing of a stop, but they avoid a failing disk.
@@ -269,12 +269,12 @@ std::string encode_intake(const Intake& intake) {
     }
     return reply.SerializeAsString();
 }
-Result<Intake> decode_intake(std::string_view answer) {
+Result<ProbeReply> decode_probe_reply(std::string_view answer) {
     TRY_ASSIGN(const auto reply, parse<proto::KeepBlobsReply>(answer));
     const disks::Vitals disk{disks::bounded_time(reply.disk_latency_us()),
                              disks::bounded_time(reply.disk_baseline_us()), reply.is_degraded()};
-    Intake intake{reply.is_full(), reply.is_failing() && !reply.is_stopping(), reply.hangs(), disk,
-                  reply.is_stopping()};
+    ProbeReply intake{reply.is_full(), reply.is_failing() && !reply.is_stopping(), reply.hangs(),
+                      disk, reply.is_stopping()};
     if (reply.has_needs_asker()) intake.needs_asker = reply.needs_asker();
     if (!reply.lists_disks()) return intake;
     std::vector<DiskIntake>& several = intake.several.emplace();
@@ -294,7 +294,7 @@ Result<shards::ShardId> decode_abandon(std::string_view payload, base::DiskId* d
     return shard_of(request);
 }
 
-std::string encode_pull(const PullOrder& order) {
+std::string encode_pull(const PullRequest& order) {
     HAMSTER_ASSERT(order.blob.shards.size() <= kMaxPlaces, order.blob.shards.size());
     proto::PullShard request;
     name_disk(order.disk, &request);
@@ -313,9 +313,9 @@ std::string encode_pull(const PullOrder& order) {
     return request.SerializeAsString();
 }
 
-Result<PullOrder> decode_pull(std::string_view payload) {
+Result<PullRequest> decode_pull(std::string_view payload) {
     TRY_ASSIGN(const auto request, parse<proto::PullShard>(payload));
-    PullOrder order;
+    PullRequest order;
     TRY(read_disk(request, &order.disk));
     TRY_ASSIGN(order.blob, place_of(request.blob()));
     if (request.slot() >= order.blob.shape.width()) {
@@ -371,35 +371,35 @@ Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload, ba
     return shards;
 }
 
-std::string encode_holdings(const std::vector<Holding>& holdings) {
+std::string encode_shard_states(const std::vector<ShardState>& holdings) {
     proto::LookUpShardsReply reply;
-    for (const Holding holding : holdings) {
-        HAMSTER_ASSERT(holding != Holding::kUnknown);
+    for (const ShardState holding : holdings) {
+        HAMSTER_ASSERT(holding != ShardState::kUnknown);
         reply.mutable_holdings()->push_back(static_cast<char>(holding));
     }
     return reply.SerializeAsString();
 }
 
-Result<std::vector<Holding>> decode_holdings(std::string_view answer, std::size_t count) {
+Result<std::vector<ShardState>> decode_shard_states(std::string_view answer, std::size_t count) {
     TRY_ASSIGN(const auto reply, parse<proto::LookUpShardsReply>(answer));
     if (reply.holdings().size() != count) {
         return fail(Code::kInvalid, "an answer is not about the shards that were asked for");
     }
-    std::vector<Holding> holdings;
+    std::vector<ShardState> holdings;
     for (const char number : reply.holdings()) {
-        const auto holding = static_cast<Holding>(number);
-        holdings.push_back(holding < Holding::kUnknown ? holding : Holding::kNone);
+        const auto holding = static_cast<ShardState>(number);
+        holdings.push_back(holding < ShardState::kUnknown ? holding : ShardState::kNone);
     }
     return holdings;
 }
 
-base::Parcel encode_slice(const SliceAddress& address, base::Buffer slice) {
+base::SplitMessage encode_slice(const SliceAddress& address, base::Buffer slice) {
     HAMSTER_ASSERT(!slice.empty() && slice.size() <= shards::kSliceBytes, slice.size());
     std::string head(base::as_text(head_of(address, slice.bytes())));
     return {std::move(head), std::move(slice)};
 }
 
-Result<base::Buffer> verify_slice(const SliceAddress& address, base::Parcel answer) {
+Result<base::Buffer> verify_slice(const SliceAddress& address, base::SplitMessage answer) {
     if (answer.size() <= kAnswerHeadBytes ||
         answer.size() > kAnswerHeadBytes + shards::kSliceBytes) {
         return fail(Code::kCorrupt, "an answer has a length that no slice has");

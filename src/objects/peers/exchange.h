@@ -14,12 +14,12 @@
 
 #include "base/bytes.h"
 #include "base/disk_id.h"
-#include "base/parcel.h"
 #include "base/result.h"
+#include "base/split_message.h"
 #include "disks/vitals.h"
-#include "limit/delays.h"
+#include "limit/latency_counts.h"
 #include "meta/schema/limits.h"
-#include "objects/peers/holding.h"
+#include "objects/peers/shard_state.h"
 #include "objects/shape.h"
 #include "shards/store.h"
 
@@ -44,7 +44,7 @@ struct SliceAddress {
     shards::ShardId shard;
     std::uint32_t stripe = 0;
     base::DiskId disk{};
-    shards::Ahead ahead{};  // only of a read
+    shards::ReadAhead ahead{};  // only of a read
     bool operator==(const SliceAddress&) const = default;
 };
 
@@ -63,8 +63,8 @@ bool says_overloaded(std::string_view payload);
 // kInvalid, kTooLarge.
 std::string encode_repairing(bool disturbs);
 std::optional<bool> says_repair_disturbs(std::string_view payload);  // nullopt: it does not ask
-std::string encode_delays(limit::Delays delays);
-Result<limit::Delays> decode_delays(std::string_view payload);
+std::string encode_delays(limit::LatencyCounts delays);
+Result<limit::LatencyCounts> decode_delays(std::string_view payload);
 // A keep request that says that its sender is shutting down.
 std::string encode_stopping();
 bool says_stopping(std::string_view payload);
@@ -76,24 +76,24 @@ struct SliceWrite {
     bool is_last = false;
 };
 // At most kSliceBytes; empty only if `is_last`.
-base::Parcel encode_write(const SliceWrite& write, base::Buffer slice);
+base::SplitMessage encode_write(const SliceWrite& write, base::Buffer slice);
 struct VerifiedWrite {
     SliceWrite write;
     base::Buffer slice;
 };
 // kInvalid, kTooLarge; kCorrupt unless the slice is undamaged and for this address.
-Result<VerifiedWrite> decode_write(base::Parcel request);
+Result<VerifiedWrite> decode_write(base::SplitMessage request);
 
 struct DiskIntake {
     base::DiskId id;
-    bool is_full = false;  // these as in Intake
+    bool is_full = false;  // these as in ProbeReply
     bool is_failing = false;
     bool hangs = false;
     disks::Vitals vitals{};
     bool operator==(const DiskIntake&) const = default;
 };
 // The response to a keep request or probe: whether the node accepts new shards.
-struct Intake {
+struct ProbeReply {
     bool is_full = false;     // its disk has no space
     bool is_failing = false;  // its disk has just failed to store some
     bool hangs = false;       // its disk finishes no write
@@ -104,11 +104,11 @@ struct Intake {
     // The disks in use, if the node has more than its first. The first four fields are then
     // meaningless.
     std::optional<std::vector<DiskIntake>> several{};
-    bool operator==(const Intake&) const = default;
+    bool operator==(const ProbeReply&) const = default;
 };
-std::string encode_intake(const Intake& intake);
+std::string encode_probe_reply(const ProbeReply& intake);
 // kInvalid, kTooLarge.
-Result<Intake> decode_intake(std::string_view answer);
+Result<ProbeReply> decode_probe_reply(std::string_view answer);
 
 std::string encode_abandon(const shards::ShardId& shard, const base::DiskId& disk = {});
 // kInvalid, kTooLarge.
@@ -126,16 +126,16 @@ struct BlobPlace {
     std::vector<Shard> shards;  // that are there; a slot may have several places
     bool operator==(const BlobPlace&) const = default;
 };
-struct PullOrder {
+struct PullRequest {
     BlobPlace blob;
     base::Slot slot;      // that the receiver is to have
     base::DiskId disk{};  // on this disk
-    bool operator==(const PullOrder&) const = default;
+    bool operator==(const PullRequest&) const = default;
 };
 // At most kMaxPlaces.
-std::string encode_pull(const PullOrder& order);
+std::string encode_pull(const PullRequest& order);
 // kInvalid, kTooLarge; kCorrupt: a shape that cannot be.
-Result<PullOrder> decode_pull(std::string_view payload);
+Result<PullRequest> decode_pull(std::string_view payload);
 
 // The same bytes as of a keep request; at most kMaxKeptBlobs. kInvalid, kTooLarge.
 std::string encode_remove(const std::vector<base::BlobId>& blobs);
@@ -149,12 +149,12 @@ std::string encode_look_up(std::span<const shards::ShardId> shards, const base::
 // kInvalid, kTooLarge.
 Result<std::vector<shards::ShardId>> decode_look_up(std::string_view payload,
                                                     base::DiskId* disk = nullptr);
-std::string encode_holdings(const std::vector<Holding>& holdings);
+std::string encode_shard_states(const std::vector<ShardState>& holdings);
 // Expects `count` states. Values that only a later release knows become kNone. kInvalid, kTooLarge.
-Result<std::vector<Holding>> decode_holdings(std::string_view answer, std::size_t count);
+Result<std::vector<ShardState>> decode_shard_states(std::string_view answer, std::size_t count);
 
-base::Parcel encode_slice(const SliceAddress& address, base::Buffer slice);
+base::SplitMessage encode_slice(const SliceAddress& address, base::Buffer slice);
 // The slice inside an answer. kCorrupt unless it is whole, undamaged and the one asked for.
-Result<base::Buffer> verify_slice(const SliceAddress& address, base::Parcel answer);
+Result<base::Buffer> verify_slice(const SliceAddress& address, base::SplitMessage answer);
 
 }  // namespace hamster::objects

@@ -16,14 +16,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto blobs = decode_keep(payload);
     if (blobs) HAMSTER_ASSERT(decode_keep(encode_keep(*blobs)) == blobs);
     // The first byte says how much of the end comes as a body.
-    const auto parcel = [payload] {
+    const auto message = [payload] {
         const std::size_t body = payload.empty() ? 0 : static_cast<unsigned char>(payload[0]) % 16;
         const std::size_t head = payload.size() - std::min(body, payload.size());
-        return hamster::base::Parcel{
+        return hamster::base::SplitMessage{
             std::string(payload.substr(0, head)),
             hamster::base::Buffer::copy_of(hamster::base::as_bytes(payload.substr(head)))};
     };
-    (void)decode_write(parcel());
+    (void)decode_write(message());
     const auto write = decode_write({.head = std::string(payload)});
     if (write) {
         const auto same = decode_write(
@@ -39,16 +39,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (removed) HAMSTER_ASSERT(decode_remove(encode_remove(*removed)) == removed);
     const auto in_use = decode_in_use(payload);
     if (in_use) HAMSTER_ASSERT(decode_in_use(encode_in_use(*in_use)) == in_use);
-    const auto intake = decode_intake(payload);
-    if (intake) HAMSTER_ASSERT(decode_intake(encode_intake(*intake)) == intake);
+    const auto intake = decode_probe_reply(payload);
+    if (intake) HAMSTER_ASSERT(decode_probe_reply(encode_probe_reply(*intake)) == intake);
     const auto delays = decode_delays(payload);
     if (delays) HAMSTER_ASSERT(decode_delays(encode_delays(*delays))->late == delays->late);
     const auto looked_up = decode_look_up(payload);
     if (looked_up) HAMSTER_ASSERT(decode_look_up(encode_look_up(*looked_up)) == looked_up);
-    const auto holdings = decode_holdings(payload, 3);
-    if (holdings) HAMSTER_ASSERT(decode_holdings(encode_holdings(*holdings), 3) == holdings);
+    const auto holdings = decode_shard_states(payload, 3);
+    if (holdings)
+        HAMSTER_ASSERT(decode_shard_states(encode_shard_states(*holdings), 3) == holdings);
     const SliceAddress address = read.value_or(SliceAddress{});
-    (void)verify_slice(address, parcel());
+    (void)verify_slice(address, message());
     auto slice = verify_slice(address, {.head = std::string(payload)});
     if (slice) HAMSTER_ASSERT(joined(encode_slice(address, std::move(*slice))) == payload);
     return 0;

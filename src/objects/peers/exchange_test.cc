@@ -32,10 +32,10 @@ Result<base::Buffer> slice_in(const SliceAddress& address, std::string sent) {
 TEST(Exchange, ABodyIsVerifiedAndNotCopied) {
     const SliceAddress address = address_of(7, 3);
     const auto slice = [] { return base::Buffer::copy_of(base::as_bytes("some bytes")); };
-    base::Parcel answer = encode_slice(address, slice());
+    base::SplitMessage answer = encode_slice(address, slice());
     const std::byte* memory = answer.body.data();
     EXPECT_EQ(verify_slice(address, std::move(answer)).value().data(), memory);
-    base::Parcel write = encode_write({address, 0, false}, slice());
+    base::SplitMessage write = encode_write({address, 0, false}, slice());
     memory = write.body.data();
     EXPECT_EQ(decode_write(std::move(write)).value().slice.data(), memory);
     const std::size_t size = slice().size();
@@ -77,18 +77,18 @@ TEST(Exchange, GoldenBytesOfOverload) {
 
 // Nothing to say is what older releases say.
 TEST(Exchange, GoldenBytesOfIntake) {
-    EXPECT_EQ(encode_intake({}), "");
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({true, false}))), "0801");
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({false, true}))), "1001");
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake({.hangs = true}))), "1801");
-    const Intake dying{.disk = {runtime::Micros(2), runtime::Micros(1), true}};
-    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_intake(dying))), "f00601f80602800701");
-    EXPECT_EQ(decode_intake(encode_intake(dying)), dying);
-    for (const Intake& intake :
-         {Intake{}, Intake{true, false}, Intake{false, true}, Intake{.hangs = true}}) {
-        EXPECT_EQ(decode_intake(encode_intake(intake)), intake);
+    EXPECT_EQ(encode_probe_reply({}), "");
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_probe_reply({true, false}))), "0801");
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_probe_reply({false, true}))), "1001");
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_probe_reply({.hangs = true}))), "1801");
+    const ProbeReply dying{.disk = {runtime::Micros(2), runtime::Micros(1), true}};
+    EXPECT_EQ(base::hex_encode(base::as_bytes(encode_probe_reply(dying))), "f00601f80602800701");
+    EXPECT_EQ(decode_probe_reply(encode_probe_reply(dying)), dying);
+    for (const ProbeReply& intake : {ProbeReply{}, ProbeReply{true, false}, ProbeReply{false, true},
+                                     ProbeReply{.hangs = true}}) {
+        EXPECT_EQ(decode_probe_reply(encode_probe_reply(intake)), intake);
     }
-    EXPECT_EQ(decode_intake("\x08").error().code, Code::kInvalid);
+    EXPECT_EQ(decode_probe_reply("\x08").error().code, Code::kInvalid);
 }
 
 TEST(Exchange, GoldenBytesOfLookUps) {
@@ -99,11 +99,11 @@ TEST(Exchange, GoldenBytesOfLookUps) {
               "0a10101112131415161718191a1b1c1d1e1f"
               "0a10202122232425262728292a2b2c2d2e2f12020205");
     EXPECT_EQ(decode_look_up(request), shards);
-    const std::vector<Holding> holdings{Holding::kWhole, Holding::kDamaged, Holding::kNone,
-                                        Holding::kBeyondRepair};
-    const std::string answer = encode_holdings(holdings);
+    const std::vector<ShardState> holdings{ShardState::kWhole, ShardState::kDamaged,
+                                           ShardState::kNone, ShardState::kBeyondRepair};
+    const std::string answer = encode_shard_states(holdings);
     EXPECT_EQ(base::hex_encode(base::as_bytes(answer)), "0a0400010203");
-    EXPECT_EQ(decode_holdings(answer, 4), holdings);
+    EXPECT_EQ(decode_shard_states(answer, 4), holdings);
 }
 
 TEST(Exchange, LookUpsThatMakeNoSense) {
@@ -117,10 +117,11 @@ TEST(Exchange, LookUpsThatMakeNoSense) {
     EXPECT_EQ(decode_look_up(request.SerializeAsString()).error().code, Code::kInvalid);
     for (std::size_t i = 0; i <= kMaxLookedUp; ++i) request.add_blob_ids(std::string(16, 'b'));
     EXPECT_EQ(decode_look_up(request.SerializeAsString()).error().code, Code::kTooLarge);
-    EXPECT_EQ(decode_holdings("", 1).error().code, Code::kInvalid);
+    EXPECT_EQ(decode_shard_states("", 1).error().code, Code::kInvalid);
     proto::LookUpShardsReply reply;
     reply.set_holdings("\x04\xff");
-    EXPECT_EQ(*decode_holdings(reply.SerializeAsString(), 2), std::vector(2, Holding::kNone));
+    EXPECT_EQ(*decode_shard_states(reply.SerializeAsString(), 2),
+              std::vector(2, ShardState::kNone));
     const std::vector<shards::ShardId> most(kMaxLookedUp, address_of(1, 0).shard);
     EXPECT_LE(encode_look_up(most).size(), kMaxRequestBytes);
 }
@@ -131,7 +132,7 @@ base::DiskId disk_numbered(int n) {
     return node;
 }
 
-PullOrder pull_order() {
+PullRequest pull_order() {
     BlobPlace blob{address_of(0x10, 0).shard.blob, {1'000'000, {{2, 1}, 262'144}}, {}};
     blob.shards.push_back({base::Slot{0}, disk_numbered(0xA0)});
     blob.shards.push_back({base::Slot{2}, disk_numbered(0xA2)});
@@ -230,9 +231,9 @@ TEST(Exchange, DamagedWritesAreRefused) {
 }
 
 TEST(Exchange, OrdersComeBackAndBadOnesAreRefused) {
-    const PullOrder order = pull_order();
+    const PullRequest order = pull_order();
     EXPECT_TRUE(decode_pull(encode_pull(order)) == order);
-    PullOrder wrong = order;
+    PullRequest wrong = order;
     wrong.slot = base::Slot{3};
     EXPECT_EQ(decode_pull(encode_pull(wrong)).error().code, Code::kInvalid);
     wrong = order;

@@ -17,8 +17,8 @@ constexpr std::uint64_t kKeepsOfLease = 3;
 
 }  // namespace
 
-std::unique_ptr<const AwayPins> KeepSender::pin(std::vector<AwayBlob> blobs) {
-    return std::make_unique<const AwayPins>(away_, std::move(blobs));
+std::unique_ptr<const RemotePins> KeepSender::pin(std::vector<RemoteBlob> blobs) {
+    return std::make_unique<const RemotePins>(away_, std::move(blobs));
 }
 
 // All holders at once: one that is out of reach does not hold the others up.

@@ -1,7 +1,7 @@
 // Renews the leases on blobs that this node reads from other nodes. It periodically sends each of
 // them a "keep" message with the blobs that are open here. The receiver does not garbage-collect
-// such a blob for Options::reader_lease_ms afterwards (`KeptTable` in pins.h), so a long download
-// survives the deletion of its object.
+// such a blob for Options::reader_lease_ms afterwards (`ReadLeaseTable` in pins.h), so a long
+// download survives the deletion of its object.
 #pragma once
 
 #include <memory>
@@ -17,7 +17,7 @@ class KeepSender {
     explicit KeepSender(const LocalNode* node) : node_(node) {}
 
     // The blobs are included in keep messages for as long as the result lives. Any loop.
-    std::unique_ptr<const AwayPins> pin(std::vector<AwayBlob> blobs);
+    std::unique_ptr<const RemotePins> pin(std::vector<RemoteBlob> blobs);
     // Until the node stops. Control loop.
     runtime::Task<void> run();
 
@@ -25,7 +25,7 @@ class KeepSender {
     runtime::Task<bool> keep_at(base::NodeId holder);
 
     const LocalNode* node_;
-    const std::shared_ptr<AwayTable> away_ = std::make_shared<AwayTable>();
+    const std::shared_ptr<RemotePinTable> away_ = std::make_shared<RemotePinTable>();
 };
 
 }  // namespace hamster::objects

@@ -1,7 +1,7 @@
 // Counts which other nodes the running requests of this node depend on: an upload is streaming to
 // them, or a download has no shard to spare without them. A request holds a `Need` for as long as
-// that is so. A node that shuts down gracefully waits until no other node needs it (departure.h).
-// It is thread-safe, and holds its mutex only briefly.
+// that is so. A node that shuts down gracefully waits until no other node needs it
+// (graceful_stop.h). It is thread-safe, and holds its mutex only briefly.
 #pragma once
 
 #include <cstddef>

@@ -102,7 +102,7 @@ bool PeerHealth::refuses_bodies() const {
     return table == nullptr ? !node_->is_spread() : lacks_space(*table);
 }
 
-Intake PeerHealth::intake() const {
+ProbeReply PeerHealth::intake() const {
     std::vector<DiskIntake> all;
     for (const LocalDiskPtr& disk : node_->disks.all()) {
         all.push_back({disk->id, disk->shards->is_full(),
@@ -189,13 +189,13 @@ Task<void> PeerHealth::probe(base::NodeId node) {
     std::string request = is_stopping_ ? encode_stopping() : encode_keep({});
     auto answer =
         co_await node_->options.remote->call(node, RemoteMethod::kKeep, std::move(request));
-    const Result<Intake> intake =
-        answer ? decode_intake(*answer) : std::unexpected(std::move(answer).error());
+    const Result<ProbeReply> intake =
+        answer ? decode_probe_reply(*answer) : std::unexpected(std::move(answer).error());
     if (intake) hear(node, *intake);
     probed_.erase(node);
 }
 
-void PeerHealth::hear(const base::NodeId& node, const Intake& intake) {
+void PeerHealth::hear(const base::NodeId& node, const ProbeReply& intake) {
     const DiskIntake only{base::first_disk_of(node), intake.is_full, intake.is_failing,
                           intake.hangs, intake.disk};
     std::vector<base::DiskId> in_use;

@@ -52,7 +52,7 @@ class PeerHealth {
     [[nodiscard]] bool refuses_bodies() const;
 
     // This node's response to a probe.
-    [[nodiscard]] Intake intake() const;
+    [[nodiscard]] ProbeReply intake() const;
     // Why this node takes no new shards, now or a moment ago; empty: some disk does.
     [[nodiscard]] std::string refusal() const;
     // The same of one of its disks.
@@ -62,7 +62,7 @@ class PeerHealth {
     [[nodiscard]] std::vector<disks::Vitals> other_disks(const base::DiskId& disk) const;
     void note_own_disk(const base::DiskId& disk, const disks::Vitals& vitals);
 
-    // Orderly stops (departure.h): of this node, and what another one has said in its probe.
+    // Orderly stops (graceful_stop.h): of this node, and what another one has said in its probe.
     void note_own_stop() { is_stopping_ = true; }
     void note_stop(const base::NodeId& node, bool stops) {
         avoided_.set_stops(node, stops, node_->now());
@@ -80,7 +80,7 @@ class PeerHealth {
 
   private:
     runtime::Task<void> probe(base::NodeId node);
-    void hear(const base::NodeId& node, const Intake& intake);
+    void hear(const base::NodeId& node, const ProbeReply& intake);
     void forget_unused(const std::vector<base::NodeId>& others);
 
     LocalNode* node_;

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/parcel.h"
 #include "base/result.h"
+#include "base/split_message.h"
 #include "runtime/task.h"
 
 namespace hamster::objects {
@@ -47,9 +47,9 @@ class Remote {
     // Like call() for kReadSlice and kPutSlice, without copies, over a connection of the caller's
     // own `loop`. Returns nullopt, and leaves `request` unchanged, if that loop has no such
     // connection now.
-    virtual std::optional<runtime::Task<Result<base::Parcel>>> call_directly(
+    virtual std::optional<runtime::Task<Result<base::SplitMessage>>> call_directly(
         const runtime::Executor& /*loop*/, base::NodeId /*holder*/, RemoteMethod /*what*/,
-        base::Parcel* /*request*/) {
+        base::SplitMessage* /*request*/) {
         return std::nullopt;
     }
     // The loop that has such a connection and should send for `loop`; null if there is none. Any

@@ -193,11 +193,11 @@ base::BlobId blob_id(std::uint64_t n) {
     return id;
 }
 
-TEST(KeptTable, ForgetsSoonAfterAMinute) {
+TEST(ReadLeaseTable, ForgetsSoonAfterAMinute) {
     const runtime::Time start{5};
     const Micros second = std::chrono::seconds(1);
     for (int at = 0; at < 200; at += 7) {
-        KeptTable table(start, std::chrono::minutes(1), false);
+        ReadLeaseTable table(start, std::chrono::minutes(1), false);
         EXPECT_FALSE(table.is_kept(blob_id(1), start));
         table.keep({blob_id(1)}, start + at * second);
         for (int later = at; later < at + 60; later += 3) {
@@ -206,7 +206,7 @@ TEST(KeptTable, ForgetsSoonAfterAMinute) {
         }
         EXPECT_FALSE(table.is_kept(blob_id(1), start + (at + 65) * second)) << at;
     }
-    KeptTable renewed(start, std::chrono::minutes(1), false);
+    ReadLeaseTable renewed(start, std::chrono::minutes(1), false);
     for (int at = 0; at < 1000; at += 20) {
         renewed.keep({blob_id(1)}, start + at * second);
         EXPECT_TRUE(renewed.is_kept(blob_id(1), start + (at + 19) * second));
@@ -236,18 +236,18 @@ Task<void> starts_beside_a_dead_node(SimCluster* cluster) {
 }
 TEST(Probe, ANodeThatStartsLooksWhoIsUp) { run_scene({.nodes = 3}, starts_beside_a_dead_node); }
 
-TEST(KeptTable, KeepsEverythingAtFirstAndForgetsNothingWhenItIsFull) {
+TEST(ReadLeaseTable, KeepsEverythingAtFirstAndForgetsNothingWhenItIsFull) {
     const runtime::Time start{0};
     const Micros second = std::chrono::seconds(1);
-    KeptTable table(start, std::chrono::minutes(1), true);
+    ReadLeaseTable table(start, std::chrono::minutes(1), true);
     EXPECT_TRUE(table.is_kept(blob_id(1), start + 59 * second));
     EXPECT_FALSE(table.is_kept(blob_id(1), start + 60 * second));
     std::vector<base::BlobId> blobs;
-    blobs.reserve(KeptTable::kMaxBlobs);
-    for (std::uint64_t i = 0; i < KeptTable::kMaxBlobs; ++i) blobs.push_back(blob_id(i));
+    blobs.reserve(ReadLeaseTable::kMaxBlobs);
+    for (std::uint64_t i = 0; i < ReadLeaseTable::kMaxBlobs; ++i) blobs.push_back(blob_id(i));
     table.keep(blobs, start + 60 * second);
     table.keep(blobs, start + 61 * second);  // the same ones: no overflow
-    const base::BlobId beyond = blob_id(KeptTable::kMaxBlobs);
+    const base::BlobId beyond = blob_id(ReadLeaseTable::kMaxBlobs);
     EXPECT_FALSE(table.is_kept(beyond, start + 62 * second));
     table.keep({beyond}, start + 62 * second);
     EXPECT_TRUE(table.is_kept(beyond, start + 63 * second));
@@ -255,9 +255,9 @@ TEST(KeptTable, KeepsEverythingAtFirstAndForgetsNothingWhenItIsFull) {
     EXPECT_FALSE(table.is_kept(beyond, start + 183 * second));
 }
 
-TEST(KeptTable, HeavyReadingDoesNotStopCollection) {
+TEST(ReadLeaseTable, HeavyReadingDoesNotStopCollection) {
     constexpr std::uint64_t kRead = 600'000;
-    KeptTable table({}, std::chrono::minutes(1), false);
+    ReadLeaseTable table({}, std::chrono::minutes(1), false);
     std::vector<base::BlobId> blobs(kRead);
     for (std::uint64_t i = 0; i < kRead; ++i) blobs[i] = blob_id(i);
     table.keep(blobs, {});
@@ -270,25 +270,25 @@ TEST(KeptTable, HeavyReadingDoesNotStopCollection) {
     EXPECT_LT(needless, 100U);
 }
 
-TEST(KeptTable, CountsABlobOnceHoweverOftenItIsKept) {
+TEST(ReadLeaseTable, CountsABlobOnceHoweverOftenItIsKept) {
     const runtime::Time start{0};
     const Micros second = std::chrono::seconds(1);
-    KeptTable table(start, std::chrono::minutes(1), false);
+    ReadLeaseTable table(start, std::chrono::minutes(1), false);
     std::vector<base::BlobId> blobs;
-    blobs.reserve(KeptTable::kMaxBlobs / 2 + 1);
-    for (std::uint64_t i = 0; i <= KeptTable::kMaxBlobs / 2; ++i) blobs.push_back(blob_id(i));
+    blobs.reserve(ReadLeaseTable::kMaxBlobs / 2 + 1);
+    for (std::uint64_t i = 0; i <= ReadLeaseTable::kMaxBlobs / 2; ++i) blobs.push_back(blob_id(i));
     table.keep(blobs, start);
     table.keep(blobs, start + 20 * second);
-    EXPECT_FALSE(table.is_kept(blob_id(KeptTable::kMaxBlobs), start + 20 * second));
+    EXPECT_FALSE(table.is_kept(blob_id(ReadLeaseTable::kMaxBlobs), start + 20 * second));
     EXPECT_TRUE(table.is_kept(blob_id(1), start + 80 * second));
 }
 
-TEST(AwayTable, WalksHolderByHolder) {
-    auto table = std::make_shared<AwayTable>();
+TEST(RemotePinTable, WalksHolderByHolder) {
+    auto table = std::make_shared<RemotePinTable>();
     EXPECT_FALSE(table->next_holder(std::nullopt).has_value());
     {
-        const AwayPins one(table, {{node_id(1), blob_id(1)}, {node_id(1), blob_id(2)}});
-        const AwayPins two(table, {{node_id(1), blob_id(1)}, {node_id(3), blob_id(4)}});
+        const RemotePins one(table, {{node_id(1), blob_id(1)}, {node_id(1), blob_id(2)}});
+        const RemotePins two(table, {{node_id(1), blob_id(1)}, {node_id(3), blob_id(4)}});
         EXPECT_TRUE(table->next_holder(std::nullopt) == node_id(1));
         EXPECT_TRUE(table->next_holder(node_id(1)) == node_id(3));
         EXPECT_TRUE(table->next_holder(node_id(2)) == node_id(3));

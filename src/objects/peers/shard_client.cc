@@ -40,7 +40,7 @@ constexpr std::size_t kKeptWindowBytes = shards::kSliceBytes + 1024;
 constexpr std::size_t kMostDisksKeptFor = 16;
 
 // What one request holds of the windows of a node with several disks.
-struct WindowSeat {
+struct WindowShare {
     runtime::Semaphore* all = nullptr;
     runtime::Semaphore* kept = nullptr;  // null: there was room without it
 
@@ -51,12 +51,12 @@ struct WindowSeat {
 };
 
 // Takes `wanted.bytes` of the node's window.
-Task<WindowSeat> take_window_seat(Windows* windows, const DiskOwners* owners, WindowKey wanted) {
+Task<WindowShare> take_window_share(Windows* windows, const DiskOwners* owners, WindowKey wanted) {
     const auto [node, disk, what, weight] = wanted;
-    WindowSeat seat{window_of(windows, {node, base::DiskId{}, what, kWindowBytes})};
+    WindowShare seat{window_of(windows, {node, base::DiskId{}, what, kWindowBytes})};
     // One at a time, or a slice that finds room would overtake one that waits.
-    runtime::Semaphore* const door = window_of(windows, {node, disk, what, 1});
-    co_await door->acquire(1);
+    runtime::Semaphore* const fifo_lock = window_of(windows, {node, disk, what, 1});
+    co_await fifo_lock->acquire(1);
     const std::size_t room = seat.all->available();
     if (room < weight + kMostDisksKeptFor * kKeptWindowBytes &&
         room < weight + owners->in_use(node).size() * kKeptWindowBytes) {
@@ -64,7 +64,7 @@ Task<WindowSeat> take_window_seat(Windows* windows, const DiskOwners* owners, Wi
         co_await seat.kept->acquire(std::min(weight, kKeptWindowBytes));
     }
     co_await seat.all->acquire(weight);
-    door->release(1);
+    fifo_lock->release(1);
     co_return seat;
 }
 
@@ -92,9 +92,9 @@ std::string ShardClient::describe(const base::DiskId& disk) const {
 }
 
 // First come, first served. Requests of one body overtake each other only when their way changes.
-Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what,
-                                            base::Parcel request, std::size_t weight,
-                                            Cancelled cancelled) {
+Task<Result<base::SplitMessage>> ShardClient::ask(base::DiskId disk, RemoteMethod what,
+                                                  base::SplitMessage request, std::size_t weight,
+                                                  Cancelled cancelled) {
     Remote* const remote = node_->options.remote;
     if (remote == nullptr) co_return fail(Code::kUnavailable, "this node reaches no others");
     LoopState* const loop = loops_->of(co_await runtime::asio::this_coro::executor);
@@ -114,9 +114,9 @@ Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what
     weight = std::clamp(weight, kLeastRequest, kLeastWindowBytes);
     co_await own->acquire(weight);
     const WindowKey wanted{node, disk, what, weight};
-    WindowSeat seat;
-    if (has_several) seat = co_await take_window_seat(&loop->windows, &node_->owners, wanted);
-    Result<base::Parcel> answer;
+    WindowShare seat;
+    if (has_several) seat = co_await take_window_share(&loop->windows, &node_->owners, wanted);
+    Result<base::SplitMessage> answer;
     if (cancelled && cancelled->load()) {
         answer = unwanted();
     } else if (auto direct = remote->call_directly(loop->executor, node, what, &request)) {
@@ -124,7 +124,7 @@ Task<Result<base::Parcel>> ShardClient::ask(base::DiskId disk, RemoteMethod what
     } else {
         auto task = ask_here(disk, what, base::joined(std::move(request)), weight, cancelled);
         auto whole = co_await runtime::run_on(node_->control->executor, std::move(task));
-        answer = base::as_parcel(std::move(whole));
+        answer = base::as_split_message(std::move(whole));
     }
     seat.release(weight);
     own->release(weight);
@@ -141,8 +141,8 @@ Task<Result<std::string>> ShardClient::ask_here(base::DiskId disk, RemoteMethod 
                     : window_of(&windows_, {node, base::DiskId{}, what, kWindowBytes});
     co_await own->acquire(weight);
     const WindowKey wanted{node, disk, what, weight};
-    WindowSeat seat;
-    if (has_several) seat = co_await take_window_seat(&windows_, &node_->owners, wanted);
+    WindowShare seat;
+    if (has_several) seat = co_await take_window_share(&windows_, &node_->owners, wanted);
     Result<std::string> answer = unwanted();
     if (!cancelled || !cancelled->load()) {
         answer = co_await node_->options.remote->call(node, what, std::move(payload));
@@ -152,7 +152,7 @@ Task<Result<std::string>> ShardClient::ask_here(base::DiskId disk, RemoteMethod 
     co_return answer;
 }
 
-Task<Result<void>> ShardClient::write_remote(base::DiskId disk, base::Parcel request,
+Task<Result<void>> ShardClient::write_remote(base::DiskId disk, base::SplitMessage request,
                                              Cancelled cancelled) {
     const std::size_t weight = request.size();
     CO_TRY(co_await ask(disk, RemoteMethod::kPutSlice, std::move(request), weight,
@@ -163,7 +163,7 @@ Task<Result<void>> ShardClient::write_remote(base::DiskId disk, base::Parcel req
 Task<Result<base::Buffer>> ShardClient::read_remote(base::DiskId disk, SliceAddress address,
                                                     std::uint32_t length) {
     address.disk = as_sent(disk);
-    base::Parcel request{.head = encode_read(address)};
+    base::SplitMessage request{.head = encode_read(address)};
     auto answer = co_await ask(disk, RemoteMethod::kReadSlice, std::move(request), length, nullptr);
     if (!answer) {
         remote_failures_.add();
@@ -201,7 +201,7 @@ Task<void> ShardClient::keep_writing_at(base::DiskId disk, shards::ShardId shard
 }
 
 // Makes a node have a shard that was just written elsewhere.
-Task<bool> ShardClient::pull_to(base::DiskId disk, PullOrder order) {
+Task<bool> ShardClient::pull_to(base::DiskId disk, PullRequest order) {
     order.disk = as_sent(disk);
     Result<void> pulled;
     const base::BlobId blob = order.blob.blob;
@@ -223,22 +223,22 @@ Task<bool> ShardClient::pull_to(base::DiskId disk, PullOrder order) {
 }
 
 // Older releases do not say what they have: it is what the metadata says, as far as anybody knows.
-Task<std::vector<Holding>> ShardClient::look_up_at(base::DiskId disk,
-                                                   std::vector<shards::ShardId> shards) {
+Task<std::vector<ShardState>> ShardClient::look_up_at(base::DiskId disk,
+                                                      std::vector<shards::ShardId> shards) {
     if (node_->is_local(disk)) {
         auto here = co_await local_->look_up(disk, std::move(shards));
         co_return here;
     }
-    std::vector<Holding> all;
+    std::vector<ShardState> all;
     while (all.size() < shards.size()) {
         const std::size_t some = std::min(shards.size() - all.size(), kMaxLookedUp);
-        Result<std::vector<Holding>> told = fail(Code::kUnavailable, "the node is down");
+        Result<std::vector<ShardState>> told = fail(Code::kUnavailable, "the node is down");
         if (node_->is_disk_up(disk)) {
             std::string request =
                 encode_look_up(std::span(shards).subspan(all.size(), some), as_sent(disk));
             auto answer = co_await node_->options.remote->call(
                 node_->node_of(disk), RemoteMethod::kLookUp, std::move(request));
-            told = answer ? decode_holdings(*answer, some)
+            told = answer ? decode_shard_states(*answer, some)
                           : std::unexpected(std::move(answer).error());
         }
         if (told) {
@@ -246,7 +246,7 @@ Task<std::vector<Holding>> ShardClient::look_up_at(base::DiskId disk,
             continue;
         }
         const bool is_old = told.error().code == Code::kUnsupported;
-        all.insert(all.end(), some, is_old ? Holding::kWhole : Holding::kUnknown);
+        all.insert(all.end(), some, is_old ? ShardState::kWhole : ShardState::kUnknown);
     }
     co_return all;
 }

@@ -45,7 +45,7 @@ class ShardClient {
 
     // Writes a slice to a remote disk. `request` comes from encode_write(). `cancelled` is checked
     // once the window has room.
-    runtime::Task<Result<void>> write_remote(base::DiskId disk, base::Parcel request,
+    runtime::Task<Result<void>> write_remote(base::DiskId disk, base::SplitMessage request,
                                              Cancelled cancelled);
     // A whole slice of `length` bytes. kNotFound: the node says that it has none; kUnavailable;
     // kCorrupt, kIo.
@@ -56,16 +56,16 @@ class ShardClient {
     // Tells the node that the shard is still being written there.
     runtime::Task<void> keep_writing_at(base::DiskId disk, shards::ShardId shard);
     // Has the disk, which may be local, fetch or rebuild a shard. Returns whether it now has it.
-    runtime::Task<bool> pull_to(base::DiskId disk, PullOrder order);
+    runtime::Task<bool> pull_to(base::DiskId disk, PullRequest order);
     // What the disk, which may be a local one, has of each. Control loop.
-    runtime::Task<std::vector<Holding>> look_up_at(base::DiskId disk,
-                                                   std::vector<shards::ShardId> shards);
+    runtime::Task<std::vector<ShardState>> look_up_at(base::DiskId disk,
+                                                      std::vector<shards::ShardId> shards);
 
   private:
     // `weight`: bytes sent or asked for. `cancelled` may be null.
-    runtime::Task<Result<base::Parcel>> ask(base::DiskId disk, RemoteMethod what,
-                                            base::Parcel request, std::size_t weight,
-                                            Cancelled cancelled);
+    runtime::Task<Result<base::SplitMessage>> ask(base::DiskId disk, RemoteMethod what,
+                                                  base::SplitMessage request, std::size_t weight,
+                                                  Cancelled cancelled);
     runtime::Task<Result<std::string>> ask_here(base::DiskId disk, RemoteMethod what,
                                                 std::string payload, std::size_t weight,
                                                 Cancelled cancelled);  // control loop

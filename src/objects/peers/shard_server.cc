@@ -60,24 +60,24 @@ Task<Result<std::string>> ShardServer::serve(base::NodeId from, RemoteMethod wha
     return refuse({Code::kUnsupported, "this node does not know what was asked of it"});
 }
 
-Task<Result<base::Parcel>> ShardServer::serve_slice(base::NodeId from, RemoteMethod what,
-                                                    base::Parcel request) {
+Task<Result<base::SplitMessage>> ShardServer::serve_slice(base::NodeId from, RemoteMethod what,
+                                                          base::SplitMessage request) {
     if (node_->is_stopping()) {
-        return refuse<base::Parcel>({Code::kUnavailable, "the node is stopping"});
+        return refuse<base::SplitMessage>({Code::kUnavailable, "the node is stopping"});
     }
     if (what == RemoteMethod::kReadSlice) return serve_read(base::joined(std::move(request)));
     if (what == RemoteMethod::kPutSlice) return serve_put(from, std::move(request));
-    return refuse<base::Parcel>({Code::kUnsupported, "this is no request for a slice"});
+    return refuse<base::SplitMessage>({Code::kUnsupported, "this is no request for a slice"});
 }
 
 Task<Result<std::string>> ShardServer::serve_in_one_piece(base::NodeId from, RemoteMethod what,
                                                           std::string payload) {
-    base::Parcel request{.head = std::move(payload)};
+    base::SplitMessage request{.head = std::move(payload)};
     CO_TRY_ASSIGN(auto answer, co_await serve_slice(from, what, std::move(request)));
     co_return base::joined(std::move(answer));
 }
 
-Task<Result<base::Parcel>> ShardServer::serve_read(std::string payload) {
+Task<Result<base::SplitMessage>> ShardServer::serve_read(std::string payload) {
     CO_TRY_ASSIGN(const SliceAddress address, decode_read(payload));
     std::vector<base::BlobId> blobs;
     blobs.push_back(address.shard.blob);
@@ -116,22 +116,23 @@ Task<Result<std::string>> ShardServer::serve_keep(base::NodeId from, std::string
         co_return encode_delays(node_->options.delays(*disturbs));
     if (blobs.empty() && says_overloaded(payload)) overload_->note(from);
     kept_.keep(blobs, node_->control->clock.now());
-    Intake intake = health_->intake();
+    ProbeReply intake = health_->intake();
     const bool stops = blobs.empty() && says_stopping(payload);
     if (stops || payload.empty()) health_->note_stop(from, stops);
     // Only after the note: a body that is not counted yet will see it.
     if (stops) intake.needs_asker = health_->needed()->has(from);
-    co_return encode_intake(intake);
+    co_return encode_probe_reply(intake);
 }
 
-Task<Result<base::Parcel>> ShardServer::serve_put(base::NodeId from, base::Parcel request) {
+Task<Result<base::SplitMessage>> ShardServer::serve_put(base::NodeId from,
+                                                        base::SplitMessage request) {
     CO_TRY_ASSIGN(VerifiedWrite put, decode_write(std::move(request)));
     const base::DiskId disk = put.write.address.disk;
     auto taken =
         co_await runtime::run_on(node_->control->executor, incoming_.put(from, std::move(put)));
     if (!taken && node_->disks.knows(disk)) health_->note_failure(disk, taken.error().code);
     CO_TRY(taken);
-    co_return base::Parcel();
+    co_return base::SplitMessage();
 }
 
 Task<Result<std::string>> ShardServer::serve_abandon(base::NodeId from, std::string payload) {
@@ -152,12 +153,12 @@ Task<Result<std::string>> ShardServer::serve_keep_writing(base::NodeId from, std
 Task<Result<std::string>> ShardServer::serve_look_up(std::string payload) {
     base::DiskId disk;
     CO_TRY_ASSIGN(std::vector<shards::ShardId> shards, decode_look_up(payload, &disk));
-    const std::vector<Holding> holdings = co_await runtime::run_on(
+    const std::vector<ShardState> holdings = co_await runtime::run_on(
         node_->control->executor, local_->look_up(disk, std::move(shards)));
-    if (std::ranges::count(holdings, Holding::kUnknown) > 0) {
+    if (std::ranges::count(holdings, ShardState::kUnknown) > 0) {
         co_return fail(Code::kUnavailable, "the disk hangs, or is out of use");
     }
-    co_return encode_holdings(holdings);
+    co_return encode_shard_states(holdings);
 }
 
 Task<Result<std::string>> ShardServer::serve_pull(std::string payload) {
@@ -177,7 +178,7 @@ Task<bool> ShardServer::keep_here(base::NodeId from, shards::ShardId shard) {
 Task<Result<void>> ShardServer::abandon_here(base::NodeId from, base::DiskId disk,
                                              shards::ShardId shard) {
     if (incoming_.abandon(from, shard)) co_return Result<void>{};
-    auto removed = co_await local_->remove_unnamed(disk, shard);
+    auto removed = co_await local_->remove_uncommitted(disk, shard);
     co_return removed;
 }
 

@@ -29,8 +29,8 @@ class ShardServer {
                                              std::string payload);
     // The same for kReadSlice and kPutSlice, without copies: the far end of
     // Remote::call_directly().
-    runtime::Task<Result<base::Parcel>> serve_slice(base::NodeId from, RemoteMethod what,
-                                                    base::Parcel request);
+    runtime::Task<Result<base::SplitMessage>> serve_slice(base::NodeId from, RemoteMethod what,
+                                                          base::SplitMessage request);
     // Whether another node has said lately that it reads the blob. Any loop.
     [[nodiscard]] bool is_kept(const base::BlobId& blob) {
         return kept_.is_kept(blob, node_->now());
@@ -47,9 +47,10 @@ class ShardServer {
   private:
     runtime::Task<Result<std::string>> serve_in_one_piece(base::NodeId from, RemoteMethod what,
                                                           std::string payload);
-    runtime::Task<Result<base::Parcel>> serve_read(std::string payload);
+    runtime::Task<Result<base::SplitMessage>> serve_read(std::string payload);
     runtime::Task<Result<std::string>> serve_keep(base::NodeId from, std::string payload);
-    runtime::Task<Result<base::Parcel>> serve_put(base::NodeId from, base::Parcel request);
+    runtime::Task<Result<base::SplitMessage>> serve_put(base::NodeId from,
+                                                        base::SplitMessage request);
     runtime::Task<Result<std::string>> serve_abandon(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_keep_writing(base::NodeId from, std::string payload);
     runtime::Task<Result<std::string>> serve_look_up(std::string payload);
@@ -65,7 +66,7 @@ class ShardServer {
     PeerHealth* health_;
     Overload* overload_;
     BodyMemory* memory_;
-    KeptTable kept_;
+    ReadLeaseTable kept_;
     IncomingWrites incoming_;  // control loop
     base::Counter& served_slices_;
 };

@@ -10,7 +10,7 @@
 namespace hamster::objects::testing {
 
 inline std::string framed(std::string_view plain) {
-    Packer packer;
+    Compressor packer;
     std::string stored;
     for (std::size_t at = 0; at < plain.size(); at += kFrameBytes) {
         const base::Bytes frame = base::as_bytes(plain.substr(at, kFrameBytes));
@@ -24,7 +24,7 @@ inline std::string framed(std::string_view plain) {
 
 inline Result<std::string> unframed(std::string_view stored, std::uint64_t plain_size,
                                     ByteRange wanted) {
-    TRY_ASSIGN(Unpacker unpacker, Unpacker::of(stored.size(), plain_size, wanted));
+    TRY_ASSIGN(Decompressor unpacker, Decompressor::of(stored.size(), plain_size, wanted));
     const auto read = [&] {
         std::string bytes;
         for (const ByteRange range : unpacker.ranges()) {

@@ -78,8 +78,9 @@ class NoRepair final : public Repair {
     Task<Result<std::string>> serve_pull(std::string /*payload*/) override { co_return refuse(); }
     Task<Result<std::string>> serve_remove(std::string /*payload*/) override { co_return refuse(); }
     void note_suspect(const base::DiskId& /*disk*/, const shards::ShardId& /*shard*/) override {}
-    [[nodiscard]] Holding holding_of(const base::DiskId& /*disk*/, const shards::ShardId& /*shard*/,
-                                     Holding found) const override {
+    [[nodiscard]] ShardState shard_state_of(const base::DiskId& /*disk*/,
+                                            const shards::ShardId& /*shard*/,
+                                            ShardState found) const override {
         return found;
     }
 
@@ -122,8 +123,8 @@ struct SimNode {
     std::uint32_t level = meta::kFirstLevel;  // of the cluster that it founds
     std::string dir;                          // in front of its paths, where nodes share a disk
     bool is_overloaded = false;
-    std::function<limit::Delays(bool)> delays;  // of its clients; empty: it has none
-    bool encrypts = false;                      // bodies; takes meta::kEncryptsFrom
+    std::function<limit::LatencyCounts(bool)> delays;  // of its clients; empty: it has none
+    bool encrypts = false;                             // bodies; takes meta::kEncryptsFrom
     std::optional<crypto::PredictableKeySource> keys;
     const crypto::SecretRing secrets{crypto::Key256()};
     std::optional<keys::KeyRing> ring;
@@ -180,7 +181,7 @@ struct SimNode {
         repair.reset();
         options.is_overloaded = [this] { return is_overloaded; };
         options.delays = [this](bool disturbs) {
-            return delays ? delays(disturbs) : limit::Delays();
+            return delays ? delays(disturbs) : limit::LatencyCounts();
         };
         objects = std::make_unique<DataPath>(world, group, shards.get(), options, &metrics);
         for (std::size_t i = 0; i < extra.size(); ++i) use_disk(i + 2);
@@ -207,11 +208,11 @@ struct SimNode {
     Task<Result<StoredBody>> store(std::uint64_t seed, std::uint64_t size,
                                    std::optional<std::uint64_t> hint) {
         PatternSource source(seed, size);
-        const keys::Sealer sealer{"", own_key};
+        const keys::SealingKey sealing_key{"", own_key};
         if (encrypts) {
             CO_TRY(co_await ring->prepare(group->here()));
         }
-        auto stored = co_await objects->store(&source, hint, encrypts ? &sealer : nullptr);
+        auto stored = co_await objects->store(&source, hint, encrypts ? &sealing_key : nullptr);
         co_return stored;
     }
 

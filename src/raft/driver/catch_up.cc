@@ -24,17 +24,18 @@ constexpr std::uint64_t kUnlimited = std::numeric_limits<std::uint32_t>::max();
 
 }  // namespace
 
-void CatchUp::tick(const std::map<NodeId, Progress>& progress, const std::set<NodeId>& learners,
-                   LogIndex base, const BytesBehind& bytes_behind) {
+void CatchUpThrottle::tick(const std::map<NodeId, Progress>& progress,
+                           const std::set<NodeId>& learners, LogIndex base,
+                           const BytesAfter& bytes_after) {
     if (options_.keep_bytes == 0) return;
     std::erase_if(followers_, [&](const auto& known) { return !progress.contains(known.first); });
     allowance_ = kUnlimited;
-    is_slowing_ = false;
+    is_throttling_ = false;
     for (const auto& [id, peer] : progress) {
         // Of whom nothing is known yet it is not known either that he moves.
         const Follower unknown{.has = peer.match, .idle_ticks = kIdleTicks};
         Follower& follower = followers_.try_emplace(id, unknown).first->second;
-        const std::uint64_t before = bytes_behind(follower.has);
+        const std::uint64_t before = bytes_after(follower.has);
         if (follower.unawaited_ticks > 0) --follower.unawaited_ticks;
         if (peer.match > follower.has) {
             follower.idle_ticks = follower.unawaited_ticks = follower.snapshots_failed = 0;
@@ -44,20 +45,20 @@ void CatchUp::tick(const std::map<NodeId, Progress>& progress, const std::set<No
         const bool takes = peer.match > follower.has || follower.gets_snapshot;
         follower.silent_ticks = takes ? 0 : follower.silent_ticks + 1;
         follower.has = std::max(follower.has, peer.match);
-        const std::uint64_t bytes = bytes_behind(follower.has);
+        const std::uint64_t bytes = bytes_after(follower.has);
         review(follower, base, bytes);
         if (learners.contains(id)) follower.is_waited_for = false;
         if (!follower.is_waited_for) continue;
-        is_slowing_ = true;
+        is_throttling_ = true;
         const std::uint64_t floor =
             options_.floor_bytes >> std::min(follower.times_lost, kMostHalvings);
         allowance_ = std::min(allowance_, floor + (before - bytes) / 2);
     }
     credit_ = std::min<std::int64_t>(credit_, 0) + static_cast<std::int64_t>(allowance_);
-    if (!is_slowing_) credit_ = 0;
+    if (!is_throttling_) credit_ = 0;
 }
 
-void CatchUp::review(Follower& follower, LogIndex base, std::uint64_t bytes) const {
+void CatchUpThrottle::review(Follower& follower, LogIndex base, std::uint64_t bytes) const {
     if (bytes <= std::min(kCloseBytes, options_.keep_bytes / 16) && !follower.gets_snapshot &&
         follower.has >= base) {
         follower = {.has = follower.has,
@@ -78,13 +79,13 @@ void CatchUp::review(Follower& follower, LogIndex base, std::uint64_t bytes) con
     follower.is_waited_for = moves && falls_behind && !follower.is_lost;
 }
 
-void CatchUp::clear() {
+void CatchUpThrottle::clear() {
     followers_.clear();
-    is_slowing_ = false;
+    is_throttling_ = false;
     credit_ = 0;
 }
 
-void CatchUp::snapshot_began(const NodeId& to, LogIndex index) {
+void CatchUpThrottle::snapshot_began(const NodeId& to, LogIndex index) {
     if (options_.keep_bytes == 0) return;
     Follower& follower = followers_[to];
     follower.has = std::max(follower.has, index);
@@ -92,7 +93,7 @@ void CatchUp::snapshot_began(const NodeId& to, LogIndex index) {
     follower.is_lost = false;
 }
 
-void CatchUp::snapshot_ended(const NodeId& to, bool installed) {
+void CatchUpThrottle::snapshot_ended(const NodeId& to, bool installed) {
     const auto found = followers_.find(to);
     if (found == followers_.end()) return;
     Follower& follower = found->second;
@@ -106,7 +107,7 @@ void CatchUp::snapshot_ended(const NodeId& to, bool installed) {
     }
 }
 
-std::optional<LogIndex> CatchUp::needed() const {
+std::optional<LogIndex> CatchUpThrottle::needed() const {
     std::optional<LogIndex> least;
     for (const auto& [id, follower] : followers_) {
         if (!follower.is_lost) least = std::min(least.value_or(follower.has), follower.has);

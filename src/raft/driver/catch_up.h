@@ -43,17 +43,17 @@ struct CatchUpOptions {
     std::uint64_t keep_for_silent_bytes = 1ULL << 30;  // for a follower that has long been silent
 };
 
-class CatchUp {
+class CatchUpThrottle {
   public:
     // Returns the size of the log after an entry, or of the whole log if that entry was compacted.
-    using BytesBehind = std::function<std::uint64_t(base::LogIndex)>;
+    using BytesAfter = std::function<std::uint64_t(base::LogIndex)>;
 
-    explicit CatchUp(const CatchUpOptions& options) : options_(options) {}
+    explicit CatchUpThrottle(const CatchUpOptions& options) : options_(options) {}
 
     // Call it on each tick while this node leads. `base` is the last compacted entry.
     void tick(const std::map<base::NodeId, Progress>& progress,
               const std::set<base::NodeId>& learners, base::LogIndex base,
-              const BytesBehind& bytes_behind);
+              const BytesAfter& bytes_after);
     // Forgets all followers. Call it while this node does not lead.
     void clear();
     // A snapshot up to `index` is being sent to a follower, which needs the entries after it next.
@@ -64,15 +64,15 @@ class CatchUp {
     // The log must retain this entry and all after it. nullopt if no follower needs any.
     [[nodiscard]] std::optional<base::LogIndex> needed() const;
     // Whether writers may propose now. They report the size with add().
-    [[nodiscard]] bool may_add() const { return !is_slowing_ || credit_ > 0; }
+    [[nodiscard]] bool may_add() const { return !is_throttling_ || credit_ > 0; }
     void add(std::uint64_t bytes) {
-        if (is_slowing_) credit_ -= static_cast<std::int64_t>(bytes);
+        if (is_throttling_) credit_ -= static_cast<std::int64_t>(bytes);
     }
-    [[nodiscard]] bool is_slowing() const { return is_slowing_; }
+    [[nodiscard]] bool is_throttling() const { return is_throttling_; }
     // Whether another writer may queue behind those that already wait to add `bytes`, or would have
     // to wait too long.
     [[nodiscard]] bool may_wait(std::uint64_t bytes) const {
-        return !is_slowing_ || bytes <= kWaitTicks * allowance_;
+        return !is_throttling_ || bytes <= kWaitTicks * allowance_;
     }
 
   private:
@@ -97,7 +97,7 @@ class CatchUp {
 
     CatchUpOptions options_;
     std::map<base::NodeId, Follower> followers_;
-    bool is_slowing_ = false;
+    bool is_throttling_ = false;
     std::uint64_t allowance_ = 0;  // bytes that were granted in the last tick
     std::int64_t credit_ = 0;  // bytes that may be added before the next tick; a debt is carried on
 };

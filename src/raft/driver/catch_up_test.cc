@@ -55,7 +55,7 @@ class Model {
     [[nodiscard]] std::uint64_t ticks() const { return ticks_; }
     [[nodiscard]] std::uint64_t longest() const { return longest_; }
     [[nodiscard]] std::uint64_t last() const { return last_; }
-    [[nodiscard]] const CatchUp& catch_up() const { return catch_up_; }
+    [[nodiscard]] const CatchUpThrottle& catch_up() const { return catch_up_; }
     bool is_dead = false;
     bool is_learner = false;
     bool breaks_off = false;  // each snapshot, when half of it is there
@@ -87,7 +87,7 @@ class Model {
     }
 
     Figures figures_;
-    CatchUp catch_up_;
+    CatchUpThrottle catch_up_;
     base::NodeId id_;
     std::uint64_t ticks_ = 0;
     std::uint64_t last_ = 1000;
@@ -98,7 +98,7 @@ class Model {
     std::uint64_t left_ = 0;  // of it
 };
 
-TEST(CatchUp, EndsAtAnyPaceOfWriters) {
+TEST(CatchUpThrottle, EndsAtAnyPaceOfWriters) {
     runtime::Prng random(7);
     std::size_t waited_for = 0;
     for (int run = 0; run < 300; ++run) {
@@ -111,26 +111,26 @@ TEST(CatchUp, EndsAtAnyPaceOfWriters) {
                      << "run " << run << ": writers " << figures.writers << ", follower "
                      << figures.follower << ", snapshot " << figures.snapshot);
         Model model(figures);
-        bool is_slowing = false;
+        bool is_throttling = false;
         const std::uint64_t most = 6 * figures.snapshot / figures.follower + 50'000;
         while (model.ticks() < 2 || (!model.is_close() && model.ticks() < most)) {
             model.tick();
-            is_slowing |= model.catch_up().is_slowing();
+            is_throttling |= model.catch_up().is_throttling();
         }
         ASSERT_TRUE(model.is_close());
         ASSERT_LE(model.longest(), figures.kept + (figures.flush_every + 1) * figures.writers);
-        waited_for += is_slowing ? 1U : 0U;
+        waited_for += is_throttling ? 1U : 0U;
     }
     EXPECT_GT(waited_for, 100U);
 }
 
-TEST(CatchUp, NobodyWaitsForTheDead) {
+TEST(CatchUpThrottle, NobodyWaitsForTheDead) {
     Model model({.writers = 500, .follower = 100, .snapshot = 1'000'000});
     for (int i = 0; i < 100; ++i) model.tick();
-    EXPECT_TRUE(model.catch_up().is_slowing());
+    EXPECT_TRUE(model.catch_up().is_throttling());
     model.is_dead = true;
     for (int i = 0; i < 200; ++i) model.tick();
-    EXPECT_FALSE(model.catch_up().is_slowing());
+    EXPECT_FALSE(model.catch_up().is_throttling());
     const std::uint64_t before = model.last();
     for (int i = 0; i < 100; ++i) model.tick();
     EXPECT_EQ(model.last(), before + 50'000);
@@ -139,11 +139,11 @@ TEST(CatchUp, NobodyWaitsForTheDead) {
 
 // Its disk is full, say. It must come back all the same once that is mended, with writers who are
 // too fast for it.
-TEST(CatchUp, WhoseSnapshotsBreakOffIsSeldomWaitedFor) {
+TEST(CatchUpThrottle, WhoseSnapshotsBreakOffIsSeldomWaitedFor) {
     Model model({.writers = 200, .follower = 100, .snapshot = 10'000});
     model.breaks_off = true;
     for (int i = 0; i < 100; ++i) model.tick();
-    EXPECT_TRUE(model.catch_up().is_slowing());
+    EXPECT_TRUE(model.catch_up().is_throttling());
     constexpr std::uint64_t kTicks = 80'000;
     const std::uint64_t before = model.last();
     for (std::uint64_t i = 0; i < kTicks; ++i) model.tick();
@@ -153,7 +153,7 @@ TEST(CatchUp, WhoseSnapshotsBreakOffIsSeldomWaitedFor) {
     EXPECT_TRUE(model.is_close());
 }
 
-TEST(CatchUp, ASlowLearnerSlowsNobodyDown) {
+TEST(CatchUpThrottle, ASlowLearnerSlowsNobodyDown) {
     Model model({.writers = 200, .follower = 50, .snapshot = 500});
     model.is_learner = true;
     for (int i = 0; i < 20'000; ++i) model.tick();
@@ -162,7 +162,7 @@ TEST(CatchUp, ASlowLearnerSlowsNobodyDown) {
 }
 
 // Its snapshot takes 50 minutes, in which writers add 6 GiB.
-TEST(CatchUp, TheLogWaitsForALearnerThatJoins) {
+TEST(CatchUpThrottle, TheLogWaitsForALearnerThatJoins) {
     Model model({.kept = 16 << 20, .writers = 100, .follower = 200, .snapshot = 12'000'000});
     model.is_learner = true;
     for (int i = 0; i < 121'000; ++i) model.tick();
@@ -170,7 +170,7 @@ TEST(CatchUp, TheLogWaitsForALearnerThatJoins) {
     EXPECT_EQ(model.last(), 1000U + 121'000 * 100);
 }
 
-TEST(CatchUp, LessIsKeptForTheSilent) {
+TEST(CatchUpThrottle, LessIsKeptForTheSilent) {
     Model model({.kept = 16 << 20, .writers = 50, .follower = 200, .snapshot = 1});
     for (int i = 0; i < 40'000; ++i) {
         model.is_dead = i > 10;
@@ -181,11 +181,11 @@ TEST(CatchUp, LessIsKeptForTheSilent) {
 }
 
 // Who keeps up costs nothing, however fast writers are.
-TEST(CatchUp, WhoKeepsUpSlowsNobodyDown) {
+TEST(CatchUpThrottle, WhoKeepsUpSlowsNobodyDown) {
     Model model({.writers = 200, .follower = 250, .snapshot = 1});
     for (int i = 0; i < 20'000; ++i) {
         model.tick();
-        ASSERT_FALSE(model.catch_up().is_slowing()) << i;
+        ASSERT_FALSE(model.catch_up().is_throttling()) << i;
     }
     EXPECT_EQ(model.last(), 1000U + 20'000 * 200);
 }

@@ -5,7 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
-#include "raft/chains.h"
+#include "raft/log_hashes.h"
 
 namespace hamster::raft {
 
@@ -60,7 +60,7 @@ Driver::Driver(runtime::World* world, DriverOptions options, std::unique_ptr<Log
       catch_up_(options.catch_up),
       writers_(&catch_up_),
       reads_(runtime::Prng::split(options.core.seed, "reads").next()),
-      fitness_(options.core.election_ticks),
+      eligibility_(options.core.election_ticks),
       changes_(options.on_change) {}
 
 Task<Result<void>> Driver::start(Applied applied) {
@@ -107,8 +107,8 @@ Task<Result<void>> Driver::start(Applied applied) {
     runtime::spawn(world_->executor, gate_, "raft pump", next_pump_.run());
     // By the log: `recover` may have made this node the only voter.
     const bool is_lone = core_->members().is_lone_voter(options_.core.self);
-    if (applied.is_distrusted && !is_lone) fitness_.distrust();
-    fitness_.tell(core_.get());
+    if (applied.is_distrusted && !is_lone) eligibility_.distrust();
+    eligibility_.tell(core_.get());
     core_->campaign_if_alone();
     pump();
     co_return Result<void>{};
@@ -132,30 +132,31 @@ Task<void> Driver::tick_loop() {
         if (stopping_ || failed_) break;
         if (core_->role() == Role::kLeader) {
             catch_up_.tick(core_->progress(), core_->members().learners, core_->log().base().index,
-                           [this](LogIndex index) { return log_->bytes_behind(index); });
+                           [this](LogIndex index) { return log_->bytes_after(index); });
         } else {
             catch_up_.clear();
         }
         writers_.let_in(core_->role() == Role::kLeader);
-        fitness_.tick_apply();
-        if (fitness_.is_apply_waiting()) write_queued_.notify_all();  // is_log_far_ahead() may end
+        eligibility_.tick_apply();
+        if (eligibility_.is_apply_waiting())
+            write_queued_.notify_all();  // is_log_far_ahead() may end
         if (installing_) continue;
-        const bool was_making_way = core_->is_making_way();
+        const bool was_making_way = core_->is_yielding_leadership();
         core_->tick();
-        if (core_->is_making_way() && !was_making_way) {
+        if (core_->is_yielding_leadership() && !was_making_way) {
             LOG_WARN("raft",
                      "another node is to lead: this one's disk is far slower than the others'");
         }
-        if (fitness_.applies_nothing() && core_->role() == Role::kLeader) {
+        if (eligibility_.applies_nothing() && core_->role() == Role::kLeader) {
             hand_over({});
-        } else if (fitness_.holds_back()) {
-            fitness_.tick(core_.get());
+        } else if (eligibility_.holds_back()) {
+            eligibility_.tick(core_.get());
         }
         // A node that is about to stop does not wait long for an answer either.
         const bool can_ask =
-            core_->role() != Role::kLeader && !core_->is_disk_late() && !is_ending_;
-        const NodeId far_leader = can_ask ? core_->leader() : NodeId{};
-        for (const std::uint64_t id : reads_.tick(read_patience(options_.core), far_leader))
+            core_->role() != Role::kLeader && !core_->is_disk_stalled() && !is_ending_;
+        const NodeId remote_leader = can_ask ? core_->leader() : NodeId{};
+        for (const std::uint64_t id : reads_.tick(read_timeout_ticks(options_.core), remote_leader))
             core_->read(id);
         pump();
     }
@@ -168,7 +169,7 @@ Task<void> Driver::tick_loop() {
 // the writes go on, since a vote may be among them.
 bool Driver::is_log_far_ahead() const {
     const bool follows = core_->role() == Role::kFollower && !core_->leader().is_zero();
-    if (!fitness_.is_apply_waiting() || !follows || installing_) return false;
+    if (!eligibility_.is_apply_waiting() || !follows || installing_) return false;
     return core_->can_apply().value > applied_.value + kMostUnapplied ||
            cache_.bytes() > kMostWaiting * options_.cache_bytes;
 }
@@ -189,7 +190,7 @@ Task<void> Driver::write_loop() {
             give_up(done.error());
             break;
         }
-        cache_.note_chains(write.append);
+        cache_.note_log_hashes(write.append);
         if (write.vote) core_->vote_persisted(*write.vote);
         if (write.id != 0) core_->persisted(write.id);
         pump();
@@ -210,9 +211,9 @@ Task<Result<void>> Driver::perform(Write* write) {
             if (!done) write->truncate_from = cut;
         }
         if (!done && done.error().code == Code::kNoSpace && !stopping_) {
-            if (give_way(write)) done = Result<void>{};
+            if (handle_full_disk(write)) done = Result<void>{};
         }
-        if (done) fitness_.note_written(core_.get());
+        if (done) eligibility_.note_written(core_.get());
         if (done || done.error().code != Code::kNoSpace || stopping_) co_return done;
         LOG_WARN("raft", "the log waits for space: {}", done.error().context);
         co_await world_->clock.sleep(kFullDiskRetry);
@@ -222,11 +223,11 @@ Task<Result<void>> Driver::perform(Write* write) {
 // Handles a write that failed because the disk is full. The only voter drops the entries that it
 // cannot store, and returns true if nothing of the write is left. Any other leader steps down, so
 // that a node with space can lead.
-bool Driver::give_way(Write* write) {
-    fitness_.note_full_disk();
+bool Driver::handle_full_disk(Write* write) {
+    eligibility_.note_full_disk();
     writes_done_.notify_all();  // an installation does not wait for it
     const bool leads = core_->role() == Role::kLeader;
-    if (const auto from = leads ? core_->take_back(log_->last_index()) : std::nullopt) {
+    if (const auto from = leads ? core_->drop_unsent_entries(log_->last_index()) : std::nullopt) {
         drop_entries_from(*from, write);
         writes_.drop_from(*from);
         cache_.drop_from(*from);
@@ -235,28 +236,28 @@ bool Driver::give_way(Write* write) {
                (write->append.empty() || write->append.back().index() <= log_->last_index().value);
     }
     core_->step_down();
-    fitness_.tell(core_.get());
+    eligibility_.tell(core_.get());
     pump();
     return false;
 }
 
-void Driver::distrust_state() {
-    if (failed_ || stopping_ || core_ == nullptr || fitness_.is_distrusted()) return;
-    fitness_.distrust();
+void Driver::mark_state_damaged() {
+    if (failed_ || stopping_ || core_ == nullptr || eligibility_.is_distrusted()) return;
+    eligibility_.distrust();
     core_->step_down();
-    fitness_.tell(core_.get());
+    eligibility_.tell(core_.get());
     pump();
 }
 
-bool Driver::come_back(Term term, LogIndex needed) {
-    next_pump_.hurry();  // entries that are to be sent may be cut off
+bool Driver::rejoin_after_rollback(Term term, LogIndex needed) {
+    next_pump_.run_if_due();  // entries that are to be sent may be cut off
     if (failed_ || stopping_ || installing_) return false;
-    core_->come_back(term, needed);
+    core_->rejoin_after_rollback(term, needed);
     pump();
     return true;
 }
 
-Task<std::uint64_t> Driver::chain_at(LogIndex index) {
+Task<std::uint64_t> Driver::log_hash_at(LogIndex index) {
     if (failed_ || stopping_ || index > core_->kept()) co_return 0;
     gate_.enter();
     const std::uint64_t chain = co_await log_->chains()->at(index);
@@ -281,7 +282,7 @@ void Driver::give_up(const Error& error) {
 void Driver::pump() {
     if (failed_ || stopping_ || installing_) return;
     for (bool again = true; again;) {
-        if (reads_.is_question_due()) core_->read(reads_.begin_question(core_->leader()));
+        if (reads_.is_request_due()) core_->read(reads_.begin_request(core_->leader()));
         Output output = core_->take();
         // A load from the cache is answered at once, and may make room for the next one.
         again = !output.sends.empty();
@@ -296,7 +297,7 @@ void Driver::pump() {
         }
         for (const NodeId& to : output.snapshots) transport_->send_snapshot(to);
         for (const Read& read : output.reads) reads_.note(read);
-        again = again || reads_.is_question_due();
+        again = again || reads_.is_request_due();
     }
     apply_committed();
     const bool leads = core_->role() == Role::kLeader;
@@ -310,7 +311,7 @@ void Driver::pump() {
 }
 
 bool Driver::is_alone() const {
-    if (failed_ || stopping_ || core_ == nullptr || !core_->has_committed_here()) return false;
+    if (failed_ || stopping_ || core_ == nullptr || !core_->has_committed_in_term()) return false;
     return core_->members().is_lone_voter(options_.core.self) && !core_->has_pending_membership();
 }
 
@@ -336,11 +337,11 @@ Task<void> Driver::send_backlog(Send send) {
 }
 
 void Driver::receive(const proto::RaftMessage& message) {
-    next_pump_.hurry();  // a new leader's message may cut off entries that are to be sent
+    next_pump_.run_if_due();  // a new leader's message may cut off entries that are to be sent
     if (failed_ || stopping_ || installing_ || core_ == nullptr) return;
-    if (message.has_timeout_now()) fitness_.note_asked_to_lead(core_.get());
+    if (message.has_timeout_now()) eligibility_.note_asked_to_lead(core_.get());
     // What is not applied stays in memory. The leader keeps the rest until apply goes on.
-    const bool is_full = (fitness_.applies_nothing() || fitness_.is_apply_waiting()) &&
+    const bool is_full = (eligibility_.applies_nothing() || eligibility_.is_apply_waiting()) &&
                          cache_.bytes() > kMostWaiting * options_.cache_bytes;
     if (is_full && message.append().entries_size() > 0) {
         proto::RaftMessage heartbeat = message;
@@ -349,7 +350,7 @@ void Driver::receive(const proto::RaftMessage& message) {
     } else {
         core_->receive(message);
     }
-    if (const auto& index = core_->parted_at()) {
+    if (const auto& index = core_->diverged_at()) {
         give_up(
             {Code::kCorrupt,
              fmt::format("the leader has another entry {} than was committed here: the others "
@@ -387,7 +388,7 @@ Task<Result<void>> Driver::flushed(Tail at, std::optional<Tail> keep) {
     const auto needed = catch_up_.needed();
     const bool is_needed =
         needed && *needed < floor.index &&
-        has_room_for_others(world_->disk, options_.catch_up, log_->bytes_behind(*needed));
+        has_room_for_others(world_->disk, options_.catch_up, log_->bytes_after(*needed));
     if (floor.index.value > 0) {
         auto dropping = is_needed ? log_->drop_before(*needed) : log_->drop_up_to(floor);
         CO_TRY(co_await std::move(dropping));
@@ -396,7 +397,7 @@ Task<Result<void>> Driver::flushed(Tail at, std::optional<Tail> keep) {
     // Who joins a node that keeps much more for itself gets a snapshot, not all of that.
     const Members& members = core_->members();
     const bool has_others = members.voters.size() + members.learners.size() > 1;
-    const std::uint64_t spare = log_->bytes_behind({}) - log_->bytes_behind(at.index);
+    const std::uint64_t spare = log_->bytes_after({}) - log_->bytes_after(at.index);
     const bool is_long = is_kept && !has_others && spare > kLongLogBytes;
     const LogIndex first = is_long ? at.index : log_->first_index();
     if (!installing_ && first.value > 1) core_->compacted(std::min(at.index, first));
@@ -409,10 +410,11 @@ Task<Result<bool>> Driver::install(Tail at, Members members) {
     }
     const Position position{at.index, at.term};
     if (!core_->needs_install(position)) {
-        const bool was_distrusted = fitness_.is_distrusted();  // else the caller may have no rows
+        const bool was_distrusted =
+            eligibility_.is_distrusted();  // else the caller may have no rows
         core_->install(position, members);
         pump();
-        if (!fitness_.is_distrusted()) co_return false;
+        if (!eligibility_.is_distrusted()) co_return false;
         if (!was_distrusted) co_return fail(Code::kUnavailable, "the state was given up just now");
         auto replaced = co_await replace_state(at);
         co_return replaced;
@@ -455,7 +457,7 @@ Task<Result<bool>> Driver::replace_state(Tail at) {
         co_return std::unexpected(std::move(placed).error());
     }
     applied_ = at.index;
-    fitness_.trust(core_.get());
+    eligibility_.trust(core_.get());
     cache_.trim(applied_);
     pump();
     co_return true;
@@ -463,15 +465,17 @@ Task<Result<bool>> Driver::replace_state(Tail at) {
 
 // kNoSpace: nothing was replaced.
 Task<Result<void>> Driver::replace(Tail at, Members members) {
-    while ((writing_ || !writes_.empty()) && !failed_ && !stopping_ && !fitness_.is_disk_full()) {
+    while ((writing_ || !writes_.empty()) && !failed_ && !stopping_ &&
+           !eligibility_.is_disk_full()) {
         co_await writes_done_.wait();
     }
-    if (fitness_.is_disk_full()) co_return fail(Code::kNoSpace, "the log waits for space");
+    if (eligibility_.is_disk_full()) co_return fail(Code::kNoSpace, "the log waits for space");
     if (failed_ || stopping_) co_return fail(Code::kUnavailable, "the node stops");
     // The state is replaced before the log: after a crash in between, start() recognizes a state
     // that is ahead of its log.
     CO_TRY(co_await machine_->install());
-    fitness_.trust(core_.get());  // at once: a doubt from here on is of the new state, and stands
+    eligibility_.trust(
+        core_.get());  // at once: a doubt from here on is of the new state, and stands
     auto emptied = co_await log_->reset(at);
     while (!emptied && emptied.error().code == Code::kNoSpace) {  // there is no way back
         if (stopping_ || is_ending_) co_return fail(Code::kUnavailable, "the node stops");

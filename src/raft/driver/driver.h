@@ -17,9 +17,9 @@
 #include "raft/core.h"
 #include "raft/driver/catch_up.h"
 #include "raft/driver/change_watch.h"
+#include "raft/driver/deferred_call.h"
+#include "raft/driver/eligibility.h"
 #include "raft/driver/entry_cache.h"
-#include "raft/driver/fitness.h"
-#include "raft/driver/later_call.h"
 #include "raft/driver/messenger.h"
 #include "raft/driver/waiters.h"
 #include "raft/driver/write_queue.h"
@@ -38,7 +38,7 @@ class StateMachine {
     // Returns how many it has applied. Fewer than all means that it waits for its disk; it is then
     // not called again until it calls Driver::resume_apply(). After kConflict the driver retries
     // with the same entries. After kNoSpace it does so too, but fails the waiting proposals. Any
-    // other error is fatal, unless Driver::distrust_state() was called.
+    // other error is fatal, unless Driver::mark_state_damaged() was called.
     virtual Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
                                       const std::vector<bool>& wanted) = 0;
     // Replaces the state with the received snapshot, durably and atomically. After kNoSpace the
@@ -64,7 +64,7 @@ struct DriverOptions {
 inline constexpr std::size_t kEntriesPerTurn = 12;
 
 // Ticks that a read waits for its confirmation.
-inline std::uint64_t read_patience(const Options& core) {
+inline std::uint64_t read_timeout_ticks(const Options& core) {
     return static_cast<std::uint64_t>(2 * core.election_ticks);
 }
 
@@ -75,7 +75,7 @@ struct Applied {
     Members members;
     // A snapshot was installed and nothing flushed since: the log may be older than the state.
     bool is_installed = false;
-    // See Driver::distrust_state(). Ignored on the only voter.
+    // See Driver::mark_state_damaged(). Ignored on the only voter.
     bool is_distrusted = false;
 };
 
@@ -116,11 +116,12 @@ class Driver {
     runtime::Task<Result<void>> change_members(Members next);
     Result<void> transfer(const NodeId& to);
     void set_floor(LogIndex index) { core_->set_floor(index); }
-    // See Core::come_back(). Returns false, and changes nothing, if that is not possible now.
-    bool come_back(Term term, LogIndex needed);
+    // See Core::rejoin_after_rollback(). Returns false, and changes nothing, if that is not
+    // possible now.
+    bool rejoin_after_rollback(Term term, LogIndex needed);
     void keep(Position committed) { core_->keep(committed); }
     // Returns the log hash of a committed entry, or 0 if it is no longer kept or cannot be read.
-    runtime::Task<std::uint64_t> chain_at(LogIndex index);
+    runtime::Task<std::uint64_t> log_hash_at(LogIndex index);
     // Transfers leadership to a voter that keeps up and is not in `unfit`, and returns its id. Each
     // call tries the next one, because a voter that may not campaign declines silently. Returns
     // zero if there is none, or a transfer is in progress.
@@ -152,9 +153,11 @@ class Driver {
     [[nodiscard]] Error why_no_leader() const { return messenger_.why_no_leader(); }
 
     // Whether its disk or its store is full, or its state distrusted.
-    [[nodiscard]] const Fitness& fitness() const { return fitness_; }
+    [[nodiscard]] const Eligibility& fitness() const { return eligibility_; }
     // With a dying disk this node lets the others campaign first. Once has_begun().
-    void set_disk_degraded(bool is_degraded) { fitness_.set_degraded(core_.get(), is_degraded); }
+    void set_disk_degraded(bool is_degraded) {
+        eligibility_.set_degraded(core_.get(), is_degraded);
+    }
 
     // True once start() has created the core().
     [[nodiscard]] bool has_begun() const { return core_ != nullptr; }
@@ -166,7 +169,7 @@ class Driver {
     // more is applied until install() has replaced it. The node still votes and appends to its log.
     // It campaigns only if there has been no leader for long, since it may have the longest log. If
     // it wins, it takes no proposals and transfers leadership.
-    void distrust_state();
+    void mark_state_damaged();
     // Reports a fatal error: this node takes no part in Raft until the next start.
     void give_up(const Error& error);
     // Why this node takes no part any more.
@@ -178,7 +181,7 @@ class Driver {
     runtime::Task<void> tick_loop();
     runtime::Task<void> write_loop();
     runtime::Task<Result<void>> perform(Write* write);
-    bool give_way(Write* write);
+    bool handle_full_disk(Write* write);
     runtime::Task<Result<Tail>> wait_for(Position at);
 
     // Takes the core's output, and performs the actions that need no waiting.
@@ -186,7 +189,7 @@ class Driver {
     runtime::Task<void> send_backlog(Send send);
     void apply_committed();
     [[nodiscard]] bool is_log_far_ahead() const;
-    runtime::Task<void> tell_commit(LogIndex index);
+    runtime::Task<void> broadcast_commit(LogIndex index);
 
     runtime::World* world_;
     DriverOptions options_;
@@ -198,29 +201,29 @@ class Driver {
 
     std::unique_ptr<Core> core_;
     LogIndex applied_;
-    LogIndex told_;  // tell_commit() is done up to here
+    LogIndex told_;  // broadcast_commit() is done up to here
     Term led_term_;  // proposals under way are of this term
     EntryCache cache_;
     Messenger messenger_;
     WriteQueue writes_;
     runtime::Signal write_queued_;
     runtime::Time write_began_;  // while writing_
-    CatchUp catch_up_;
+    CatchUpThrottle catch_up_;
     WriterQueue writers_;
     Proposals proposals_;
     ReadBarriers reads_;
-    Fitness fitness_;
+    Eligibility eligibility_;
     ChangeWatch changes_;
     std::optional<Error> failed_;
     bool is_ending_ = false;  // install() does not wait for space any more
     bool stopping_ = false;
     bool writing_ = false;
-    bool is_telling_ = false;  // tell_commit() runs
-    NodeId heir_;              // the last one that hand_over() tried
+    bool is_telling_ = false;  // broadcast_commit() runs
+    NodeId last_transferee_;   // the last one that hand_over() tried
     bool installing_ = false;  // messages and ticks are ignored, and nothing is sent
     runtime::Signal writes_done_;
     runtime::Gate gate_;
-    LaterCall next_pump_{[this] { pump(); }};
+    DeferredCall next_pump_{[this] { pump(); }};
 };
 
 }  // namespace hamster::raft

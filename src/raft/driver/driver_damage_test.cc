@@ -101,7 +101,7 @@ TEST(Driver, TheOnlyRightStateComesToLead) {
     ASSERT_TRUE(work_until(cluster, [&] { return cluster.acknowledged.size() > before + 5; }));
     for (const std::size_t number : {0U, 1U}) {
         cluster.members[number].is_in_doubt = true;
-        cluster.members[number].driver->distrust_state();
+        cluster.members[number].driver->mark_state_damaged();
     }
     cluster.cut_off.clear();
     cluster.sim.run_for(Micros(20'000'000));

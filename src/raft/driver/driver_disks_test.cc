@@ -136,7 +136,7 @@ TEST(Driver, AVoteFromASlowDiskElectsALeader) {
         cluster.crash(*first);
         const auto is_led = [&] {
             Member* const leader = cluster.leader();
-            return leader != nullptr && leader->driver->core().has_committed_here();
+            return leader != nullptr && leader->driver->core().has_committed_in_term();
         };
         EXPECT_TRUE(cluster.sim.run_until(is_led, Micros(60'000'000))) << describe(cluster);
         EXPECT_EQ(cluster.broken, "");

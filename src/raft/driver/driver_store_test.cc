@@ -57,7 +57,7 @@ TEST(DriverStore, ANewLeaderChangesNoMembersByAnOldState) {
     ASSERT_TRUE(cluster.sim.run_on(*first->machine, hand_lead(first, &heir)));
     const Core& core = heir.driver->core();
     ASSERT_TRUE(
-        cluster.sim.run_until([&] { return core.has_committed_here(); }, Micros(1'000'000)));
+        cluster.sim.run_until([&] { return core.has_committed_in_term(); }, Micros(1'000'000)));
     bool is_dropped = false;
     ASSERT_TRUE(
         cluster.sim.run_on(*heir.machine, drop_voter(&heir, node_id(first->number), &is_dropped)));
@@ -81,7 +81,7 @@ TEST(DriverStore, AFollowerThatCannotApplyTakesOnlySoMuch) {
     }
     EXPECT_GT(leader->applied.size(), 1900U);
     EXPECT_LT(hung.driver->core().log().last().index.value, 1000U);
-    ASSERT_TRUE(hung.driver->core().is_disk_late());
+    ASSERT_TRUE(hung.driver->core().is_disk_stalled());
     const std::string why = why_not_read(cluster, hung);
     EXPECT_TRUE(why.contains("this node is behind")) << why;
     ASSERT_TRUE(cluster.sim.run_on(*hung.machine, mend_store(&hung)));

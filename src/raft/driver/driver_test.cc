@@ -292,7 +292,7 @@ TEST(Driver, OneWrongClockMovesNothing) {
         for (int round = 0; round < 6; ++round) {  // each of them leads at some time
             ASSERT_TRUE(work_until(cluster, [&] {
                 return cluster.leader() != nullptr &&
-                       cluster.leader()->driver->core().has_committed_here();
+                       cluster.leader()->driver->core().has_committed_in_term();
             }));
             cluster.sim.run_for(Micros(500'000));
             for (Member& member : cluster.members) {

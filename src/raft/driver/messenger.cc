@@ -24,9 +24,9 @@ void Messenger::note_clock(const proto::RaftMessage& message) {
     if (!from || message.term() != core_->term().value) return;
     const runtime::Time now = clock_->now();
     if (message.has_append() && *from == core_->leader()) {
-        cluster_clock_.heard_leader(message.clock_ms(), now);
+        cluster_clock_.note_leader_time(message.clock_ms(), now);
     } else if (message.has_append_reply() && core_->progress().contains(*from)) {
-        cluster_clock_.heard_follower(core_->term(), *from, message.clock_ms(), now);
+        cluster_clock_.note_follower_time(core_->term(), *from, message.clock_ms(), now);
     }
 }
 

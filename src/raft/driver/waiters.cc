@@ -47,8 +47,8 @@ Error ReadBarriers::not_confirmed() {
     return {Code::kUnavailable, "no leader could confirm the read"};
 }
 
-std::uint64_t ReadBarriers::begin_question(const NodeId& leader) {
-    HAMSTER_ASSERT(is_question_due());
+std::uint64_t ReadBarriers::begin_request(const NodeId& leader) {
+    HAMSTER_ASSERT(is_request_due());
     for (Waiter* const waiter : waiters_) {
         if (waiter->question) continue;
         if (waiter->before_asking) waiter->before_asking();
@@ -82,14 +82,14 @@ void ReadBarriers::answer(LogIndex applied) {
     dismiss_answered();
 }
 
-std::set<std::uint64_t> ReadBarriers::tick(std::uint64_t most_ticks, const NodeId& far_leader) {
+std::set<std::uint64_t> ReadBarriers::tick(std::uint64_t most_ticks, const NodeId& remote_leader) {
     constexpr int kMostRepeats = 4;
     under_way_.reset();
     std::set<std::uint64_t> again;
     for (Waiter* const waiter : waiters_) {
         if (++waiter->ticks <= most_ticks) continue;
         const bool may_come =
-            !waiter->index && !far_leader.is_zero() && waiter->asked == far_leader;
+            !waiter->index && !remote_leader.is_zero() && waiter->asked == remote_leader;
         if (may_come && waiter->question && waiter->repeats < kMostRepeats) {
             again.insert(*waiter->question);
             ++waiter->repeats;

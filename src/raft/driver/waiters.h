@@ -66,19 +66,19 @@ class ReadBarriers {
     void add(Waiter* waiter) { waiters_.push_back(waiter); }
     [[nodiscard]] std::size_t size() const { return waiters_.size(); }
     // Whether reads wait for a request, and none is in flight.
-    [[nodiscard]] bool is_question_due() const {
+    [[nodiscard]] bool is_request_due() const {
         return !under_way_ && !waiters_.empty() && !waiters_.back()->question;
     }
     // Returns the id of the request that is due. The caller must make it at once.
-    std::uint64_t begin_question(const NodeId& leader);
+    std::uint64_t begin_request(const NodeId& leader);
     // Records the core's response to a request.
     void note(const Read& read);
     // Completes the reads whose confirmed index is applied.
     void answer(LogIndex applied);
     // Fails the reads that have waited for more than `most_ticks`. But reads that wait for the
-    // remote leader `far_leader` are retried a few times, since the network may be slow. Returns
+    // remote leader `remote_leader` are retried a few times, since the network may be slow. Returns
     // the ids of the requests to send again; the first response counts.
-    std::set<std::uint64_t> tick(std::uint64_t most_ticks, const NodeId& far_leader);
+    std::set<std::uint64_t> tick(std::uint64_t most_ticks, const NodeId& remote_leader);
     void give_up(const Error& error);
 
   private:
@@ -95,7 +95,7 @@ inline constexpr std::string_view kWritersWait = "writers wait until a node has 
 // Writers that are slowed down so that a follower can catch up, in the order in which they came.
 class WriterQueue {
   public:
-    explicit WriterQueue(CatchUp* catch_up) : catch_up_(catch_up) {}
+    explicit WriterQueue(CatchUpThrottle* catch_up) : catch_up_(catch_up) {}
 
     // kUnavailable, with kWritersWait: the turn would come too late.
     runtime::Task<Result<void>> wait_for_turn(std::uint64_t bytes);
@@ -109,7 +109,7 @@ class WriterQueue {
         runtime::Event done;
     };
 
-    CatchUp* catch_up_;
+    CatchUpThrottle* catch_up_;
     std::deque<Waiter*> waiters_;
     std::uint64_t bytes_ = 0;  // of all waiters
 };

@@ -10,7 +10,7 @@ class WaitingRead : public ::testing::Test {
     static constexpr std::uint64_t kMostTicks = 3;
     WaitingRead() {
         reads_.add(&waiter_);
-        id_ = reads_.begin_question({});
+        id_ = reads_.begin_request({});
     }
     void wait_to_the_limit() {
         for (std::uint64_t i = 0; i < kMostTicks; ++i) reads_.tick(kMostTicks, {});

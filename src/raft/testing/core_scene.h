@@ -228,7 +228,7 @@ class Scene {
     void run_out_of_space(std::uint8_t n) {
         Node& it = node(n);
         if (it.writes.empty()) return;
-        if (it.core->role() != Role::kLeader || !take_back(it)) {
+        if (it.core->role() != Role::kLeader || !drop_unsent_entries(it)) {
             it.core->step_down();
             it.core->set_may_campaign(false);
             it.is_full = true;
@@ -241,7 +241,7 @@ class Scene {
         RaftMessage parsed;  // as the wire would have it
         require(parsed.ParseFromString(message.SerializeAsString()), "a message does not parse");
         core(to).receive(parsed);
-        require(!core(to).parted_at(), "a committed entry is contradicted");
+        require(!core(to).diverged_at(), "a committed entry is contradicted");
         settle(to);
     }
     void deliver(std::size_t at) {
@@ -391,13 +391,13 @@ class Scene {
         snapshots_.push_back(
             {n, number_of(std::string(to.view())), it.base, it.base_members, it.state});
     }
-    bool take_back(Node& it) {
+    bool drop_unsent_entries(Node& it) {
         std::vector<Entry>& next = it.writes.front().append;
         const auto part = static_cast<std::ptrdiff_t>(below(next.size() + 1));
         it.log.insert(it.log.end(), next.begin(), next.begin() + part);
         next.erase(next.begin(), next.begin() + part);
         const LogIndex durable = it.log.empty() ? it.base.index : LogIndex{it.log.back().index()};
-        const auto from = it.core->take_back(durable);
+        const auto from = it.core->drop_unsent_entries(durable);
         if (!from) return false;
         for (const Entry& entry : it.cache) {
             if (entry.index() < from->value) continue;

@@ -148,7 +148,7 @@ inline Result<std::size_t> Member::apply(const std::vector<Entry>& entries,
     if (is_store_hung) return 0;
     if (std::exchange(is_damaged, false)) {
         is_in_doubt = true;
-        driver->distrust_state();
+        driver->mark_state_damaged();
         return fail(Code::kCorrupt, "the state is damaged");
     }
     for (const Entry& entry : entries) {
@@ -295,7 +295,7 @@ inline void doubt(Cluster& cluster, Member& member) {
     if (!member.is_up() || member.applied.empty()) return;
     if (static_cast<std::size_t>(in_doubt) >= bearable) return;
     member.is_in_doubt = true;
-    member.driver->distrust_state();
+    member.driver->mark_state_damaged();
 }
 
 inline Task<void> receive_state(runtime::World* world, Member* to, std::vector<std::string> state,
@@ -376,14 +376,15 @@ inline void damage(Cluster& cluster, Member& member) {
     });
     const std::size_t voters = cluster.first.voters.size();
     if (cluster.damaged.size() >= (voters == 2 ? 1 : (voters - 1) / 2)) return;
-    const auto file_of = [](std::uint64_t epoch) {
-        return fmt::format("raft/log/{:016x}.wal", epoch);
+    const auto file_of = [](std::uint64_t file_number) {
+        return fmt::format("raft/log/{:016x}.wal", file_number);
     };
-    std::uint64_t epoch = 1;
-    while (epoch < 1000 && !member.machine->durable_content(file_of(epoch))) ++epoch;
-    if (!member.machine->durable_content(file_of(epoch + 1))) return;
+    std::uint64_t file_number = 1;
+    while (file_number < 1000 && !member.machine->durable_content(file_of(file_number)))
+        ++file_number;
+    if (!member.machine->durable_content(file_of(file_number + 1))) return;
     const std::uint64_t at = cluster.chance(20) ? 0 : base::kBlock;
-    member.machine->flip_bit(file_of(epoch), 8 * at + cluster.sim.random().below(128));
+    member.machine->flip_bit(file_of(file_number), 8 * at + cluster.sim.random().below(128));
     cluster.damaged.insert(member.number);
     ++cluster.damages;
 }

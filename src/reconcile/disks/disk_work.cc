@@ -76,7 +76,7 @@ ReconcileReport DiskWork::report() {
     report.extra = orphans.extra();
     report.beyond_repair = walk.beyond_repair;
     report.unchecked_percent =
-        std::max(walker.unchecked_percent(), stocktaking.unchecked_percent());
+        std::max(walker.unchecked_percent(), damage_inventory.unchecked_percent());
     report.restored_blobs = restored.blobs;
     report.restored_bytes = restored.bytes;
     report.settled_slots = walk.settled;
@@ -89,23 +89,23 @@ ReconcileReport DiskWork::report() {
     return report;
 }
 
-void DisksAtWork::add(const DiskWorkPtr& work) {
+void ActiveDisks::add(const DiskWorkPtr& work) {
     const std::lock_guard lock(mutex_);
     disks_[work->disk->id] = work;
 }
 
-void DisksAtWork::erase(const base::DiskId& disk) {
+void ActiveDisks::erase(const base::DiskId& disk) {
     const std::lock_guard lock(mutex_);
     disks_.erase(disk);
 }
 
-DiskWorkPtr DisksAtWork::find(const base::DiskId& disk) const {
+DiskWorkPtr ActiveDisks::find(const base::DiskId& disk) const {
     const std::lock_guard lock(mutex_);
     const auto found = disks_.find(disk);
     return found == disks_.end() ? nullptr : found->second;
 }
 
-std::vector<DiskWorkPtr> DisksAtWork::all() const {
+std::vector<DiskWorkPtr> ActiveDisks::all() const {
     const std::lock_guard lock(mutex_);
     std::vector<DiskWorkPtr> all;
     all.reserve(disks_.size());
@@ -113,7 +113,7 @@ std::vector<DiskWorkPtr> DisksAtWork::all() const {
     return all;
 }
 
-std::vector<base::DiskId> DisksAtWork::ids() const {
+std::vector<base::DiskId> ActiveDisks::ids() const {
     const std::lock_guard lock(mutex_);
     std::vector<base::DiskId> ids;
     ids.reserve(disks_.size());

@@ -1,6 +1,6 @@
 // The parts of the reconciler that exist once for each disk: the search for missing shards, the
 // orphan scan, the scrub and compaction. They are created when the disk comes into use and dropped
-// when it goes out of use, so no stale knowledge applies to a disk that returns. `DisksAtWork` is
+// when it goes out of use, so no stale knowledge applies to a disk that returns. `ActiveDisks` is
 // the node's registry of them. Use them on the control loop, except where a comment says otherwise.
 #pragma once
 
@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "jobs/runner.h"
+#include "reconcile/damage_inventory.h"
 #include "reconcile/disks/partition_check.h"
 #include "reconcile/orphans.h"
 #include "reconcile/scrub.h"
-#include "reconcile/stocktaking.h"
 #include "reconcile/walker.h"
 
 namespace hamster::reconcile {
@@ -62,7 +62,7 @@ struct DiskWork {
     Walker walker;
     OrphanScan orphans;
     Scrubber scrubber;
-    Stocktaking stocktaking{&context, &walker};
+    DamageInventory damage_inventory{&context, &walker};
     RestoreRate rate;
 
     jobs::Group group;
@@ -79,7 +79,7 @@ struct DiskWork {
 using DiskWorkPtr = std::shared_ptr<DiskWork>;
 
 // The `DiskWork` of each disk in use. Thread-safe; the mutex is held only briefly.
-class DisksAtWork {
+class ActiveDisks {
   public:
     void add(const DiskWorkPtr& work);
     void erase(const base::DiskId& disk);

@@ -6,16 +6,16 @@ namespace hamster::reconcile {
 
 void GraceList::note(std::span<const shards::ShardInfo> unneeded, std::uint64_t now_ms,
                      std::size_t most_names) {
-    Crowd all{.sum = {}, .since_ms = now_ms};
+    Cohort all{.sum = {}, .since_ms = now_ms};
     shards::ShardSum old;
     for (const shards::ShardInfo& shard : unneeded) {
         const auto one = shards::ShardSum::of(shard);
         all.sum += one;
         all.newest_ms = std::max(all.newest_ms, shard.sealed_ms);
-        if (crowd_ && shard.sealed_ms <= crowd_->newest_ms) old += one;
+        if (cohort_ && shard.sealed_ms <= cohort_->newest_ms) old += one;
     }
-    if (crowd_ && crowd_->sum != old) crowd_.reset();
-    if (!crowd_ && unneeded.size() > most_names) crowd_ = all;
+    if (cohort_ && cohort_->sum != old) cohort_.reset();
+    if (!cohort_ && unneeded.size() > most_names) cohort_ = all;
     std::vector<Named> named;
     for (const shards::ShardInfo& shard : unneeded.first(std::min(unneeded.size(), most_names))) {
         named.emplace_back(shard.id, since(shard).value_or(now_ms));
@@ -27,7 +27,7 @@ void GraceList::note(std::span<const shards::ShardInfo> unneeded, std::uint64_t 
 std::optional<std::uint64_t> GraceList::since(const shards::ShardInfo& shard) const {
     const auto at = std::ranges::lower_bound(named_, shard.id, {}, &Named::first);
     if (at != named_.end() && at->first == shard.id) return at->second;
-    if (crowd_ && shard.sealed_ms <= crowd_->newest_ms) return crowd_->since_ms;
+    if (cohort_ && shard.sealed_ms <= cohort_->newest_ms) return cohort_->since_ms;
     return std::nullopt;
 }
 

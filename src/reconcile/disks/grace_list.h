@@ -1,8 +1,8 @@
 // Tracks since when the unneeded shards of one partition have been unneeded, so that the orphan
 // scan (orphans.h) can wait out their grace period. It uses constant memory. A few shards are
-// tracked by id. If there are more, all are tracked together as one batch (`Crowd`), by a checksum.
-// The batch stays valid while the shards up to its newest one still have that checksum, which shows
-// that they are the same. Newer shards wait for the next batch. It does no I/O.
+// tracked by id. If there are more, all are tracked together as one batch (`Cohort`), by a
+// checksum. The batch stays valid while the shards up to its newest one still have that checksum,
+// which shows that they are the same. Newer shards wait for the next batch. It does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -25,14 +25,14 @@ class GraceList {
     [[nodiscard]] std::optional<std::uint64_t> since(const shards::ShardInfo& shard) const;
 
   private:
-    struct Crowd {
+    struct Cohort {
         shards::ShardSum sum;
         std::uint64_t newest_ms = 0;  // of ShardInfo::sealed_ms; it only sorts them
         std::uint64_t since_ms = 0;
     };
     using Named = std::pair<shards::ShardId, std::uint64_t>;
     std::vector<Named> named_;
-    std::optional<Crowd> crowd_;
+    std::optional<Cohort> cohort_;
 };
 
 }  // namespace hamster::reconcile

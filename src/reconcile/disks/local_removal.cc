@@ -38,7 +38,7 @@ Result<std::map<base::DiskId, std::vector<BlobId>>> where_to_look(
     }
     if (by_slot.empty()) return parts;
     for (const BlobId& blob : blobs) {
-        TRY_ASSIGN(const meta::PartitionPlaces places, view.places(base::partition_of(blob)));
+        TRY_ASSIGN(const meta::PartitionDisks places, view.places(base::partition_of(blob)));
         std::set<base::DiskId> disks(places.nodes.begin(), places.nodes.end());
         for (const auto& source : places.sources) disks.insert(source.node);
         for (const base::DiskId& disk : disks) {
@@ -49,7 +49,8 @@ Result<std::map<base::DiskId, std::vector<BlobId>>> where_to_look(
 }
 
 Task<Result<void>> remove_from_store(const ReconcileContext* context, shards::Store* store,
-                                     const std::vector<BlobId>* blobs, const MayGo* may_go) {
+                                     const std::vector<BlobId>* blobs,
+                                     const MayDelete* may_delete) {
     std::vector<shards::ShardId> here;
     const std::ptrdiff_t at_once = context->has_several_disks() ? kLookedUpInOneGo : 1;
     TimeSlice time_slice(context);
@@ -62,7 +63,7 @@ Task<Result<void>> remove_from_store(const ReconcileContext* context, shards::St
     }
     std::vector<shards::ShardId> going;
     for (const shards::ShardId& shard : here) {
-        CO_TRY_ASSIGN(const bool goes, (*may_go)(shard.blob));
+        CO_TRY_ASSIGN(const bool goes, (*may_delete)(shard.blob));
         if (goes) going.push_back(shard);
     }
     if (going.empty()) co_return Result<void>{};
@@ -71,11 +72,11 @@ Task<Result<void>> remove_from_store(const ReconcileContext* context, shards::St
 
 // False: not now.
 Task<Result<bool>> remove_from_disk(const ReconcileContext* context, base::DiskId id,
-                                    const std::vector<BlobId>* blobs, const MayGo* may_go) {
+                                    const std::vector<BlobId>* blobs, const MayDelete* may_delete) {
     const objects::LocalDiskPtr disk = context->node->disks.find(id);
     if (disk == nullptr || disk->is_out()) co_return true;
     if (context->has_several_disks() && disk->hangs()) co_return false;
-    const auto removed = co_await remove_from_store(context, disk->shards, blobs, may_go);
+    const auto removed = co_await remove_from_store(context, disk->shards, blobs, may_delete);
     if (removed || disk->is_out()) co_return true;
     if (context->has_several_disks()) co_return fail(removed.error(), "disk " + disk->name);
     co_return std::unexpected(removed.error());
@@ -84,12 +85,12 @@ Task<Result<bool>> remove_from_disk(const ReconcileContext* context, base::DiskI
 }  // namespace
 
 Task<Result<LocalRemoval>> remove_locally(const ReconcileContext* context,
-                                          std::vector<BlobId> blobs, MayGo may_go) {
+                                          std::vector<BlobId> blobs, MayDelete may_delete) {
     CO_TRY_ASSIGN(const auto parts, where_to_look(context, blobs));
     std::vector<Task<Result<bool>>> tasks;
     tasks.reserve(parts.size());
     for (const auto& [disk, part] : parts)
-        tasks.push_back(remove_from_disk(context, disk, &part, &may_go));
+        tasks.push_back(remove_from_disk(context, disk, &part, &may_delete));
     const auto answers = co_await runtime::when_all(std::move(tasks));
     LocalRemoval removal;
     auto answer = answers.begin();

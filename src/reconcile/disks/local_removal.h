@@ -19,10 +19,11 @@ struct LocalRemoval {
 
 // Decides for each shard found whether to delete it. Nothing suspends between this and the
 // deletion.
-using MayGo = std::function<Result<bool>(const base::BlobId&)>;
+using MayDelete = std::function<Result<bool>(const base::BlobId&)>;
 
 // Returns a disk's failure as an error only if it is the node's only disk.
 runtime::Task<Result<LocalRemoval>> remove_locally(const ReconcileContext* context,
-                                                   std::vector<base::BlobId> blobs, MayGo may_go);
+                                                   std::vector<base::BlobId> blobs,
+                                                   MayDelete may_delete);
 
 }  // namespace hamster::reconcile

@@ -31,7 +31,7 @@ Result<std::vector<base::DiskId>> disks_of_members(const meta::View& view) {
     return disks;
 }
 
-Result<std::set<base::DiskId>> written_off_disks(const meta::View& view) {
+Result<std::set<base::DiskId>> dead_or_replaced_disks(const meta::View& view) {
     TRY_ASSIGN(const auto members, view.nodes());
     std::set<std::string> replaced_nodes;
     for (const proto::Node& member : members) replaced_nodes.insert(member.replaces());
@@ -50,7 +50,7 @@ Result<std::set<base::DiskId>> written_off_disks(const meta::View& view) {
     return disks;
 }
 
-std::string about_silent_disk(const meta::View& view, const base::DiskId& disk) {
+std::string advice_for_unreachable_disk(const meta::View& view, const base::DiskId& disk) {
     const auto members = view.nodes().value_or(std::vector<proto::Node>{});
     for (const proto::Node& member : members) {
         for (const proto::Disk& one : member.disks()) {

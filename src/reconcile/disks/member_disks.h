@@ -37,8 +37,8 @@ class MemberDisks {
 // Returns the disks of all members, whether up or down. Empty before there are members.
 Result<std::vector<base::DiskId>> disks_of_members(const meta::View& view);
 // The disks that are dead, or that are being replaced, alone or with their node.
-Result<std::set<base::DiskId>> written_off_disks(const meta::View& view);
+Result<std::set<base::DiskId>> dead_or_replaced_disks(const meta::View& view);
 // For the operator: what to do about a disk that may have shards, and does not answer.
-std::string about_silent_disk(const meta::View& view, const base::DiskId& disk);
+std::string advice_for_unreachable_disk(const meta::View& view, const base::DiskId& disk);
 
 }  // namespace hamster::reconcile

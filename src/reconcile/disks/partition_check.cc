@@ -24,21 +24,21 @@ constexpr std::uint64_t kMostCompareWaits = 4;
 
 }  // namespace
 
-void OwedReads::advance(std::uint64_t unix_ms) {
+void PendingReads::advance(std::uint64_t unix_ms) {
     if (!turn_.advance(unix_ms)) return;
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
         if (turn_.includes(partition)) is_owed_[partition] = true;
     }
 }
 
-bool takes_over(const meta::PartitionPlaces& places, const base::DiskId& disk) {
+bool takes_over(const meta::PartitionDisks& places, const base::DiskId& disk) {
     return std::ranges::any_of(places.sources, [&](const auto& source) {
         return places.nodes[source.slot.value] == disk;
     });
 }
 
-bool hands_over(const meta::PartitionPlaces& places, const base::DiskId& disk) {
-    return std::ranges::count(places.sources, disk, &meta::PartitionPlaces::Source::node) > 0;
+bool hands_over(const meta::PartitionDisks& places, const base::DiskId& disk) {
+    return std::ranges::count(places.sources, disk, &meta::PartitionDisks::Source::node) > 0;
 }
 
 bool PartitionCheck::is_summed(std::uint16_t partition) const {
@@ -51,7 +51,7 @@ bool PartitionCheck::is_summed(std::uint16_t partition) const {
 }
 
 PartitionCheck::Expected PartitionCheck::expected(std::uint16_t partition,
-                                                  const meta::PartitionPlaces& places) const {
+                                                  const meta::PartitionDisks& places) const {
     const base::DiskId& self = context_->disk->id;
     const base::NodeId& founder = context_->node->options.founder;
     Expected all;
@@ -71,7 +71,7 @@ PartitionCheck::Expected PartitionCheck::expected(std::uint16_t partition,
     return all;
 }
 
-Task<bool> PartitionCheck::matches(std::uint16_t partition, meta::PartitionPlaces places) const {
+Task<bool> PartitionCheck::matches(std::uint16_t partition, meta::PartitionDisks places) const {
     for (std::uint64_t waits = 0;; ++waits) {
         const auto is_equal = co_await compare(partition, &places);
         // Who reads the rows meets the error too, if it matters.
@@ -85,7 +85,7 @@ Task<bool> PartitionCheck::matches(std::uint16_t partition, meta::PartitionPlace
 
 // An error: there is no use in another try.
 Task<Result<bool>> PartitionCheck::compare(std::uint16_t partition,
-                                           const meta::PartitionPlaces* places) const {
+                                           const meta::PartitionDisks* places) const {
     const bool has_more =
         context_->shards->sum_of(partition).shards > expected(partition, *places).sum.shards;
     auto work = [view = context_->metadata->here(), partition,

@@ -12,7 +12,7 @@
 #include <map>
 #include <vector>
 
-#include "meta/schema/weekly_turn.h"
+#include "meta/schema/weekly_schedule.h"
 #include "reconcile/context.h"
 #include "reconcile/report.h"
 
@@ -33,17 +33,17 @@ class PartitionCheck {
         bool has_unplaced = false;  // blobs from before the layout, which it gives to this disk
     };
     [[nodiscard]] Expected expected(std::uint16_t partition,
-                                    const meta::PartitionPlaces& places) const;
+                                    const meta::PartitionDisks& places) const;
     // Whether the disk has the expected shards, and otherwise only garbage and those of
     // note_unneeded(). Always false if the partition has a blob whose loss was accepted, because no
     // sum includes it.
-    runtime::Task<bool> matches(std::uint16_t partition, meta::PartitionPlaces places) const;
+    runtime::Task<bool> matches(std::uint16_t partition, meta::PartitionDisks places) const;
     // Sets the sum of all unneeded shards that the orphan scan knows of in the partition.
     void note_unneeded(std::uint16_t partition, shards::ShardSum sum);
 
   private:
     runtime::Task<Result<bool>> compare(std::uint16_t partition,
-                                        const meta::PartitionPlaces* places) const;
+                                        const meta::PartitionDisks* places) const;
 
     const DiskContext* context_;
     std::map<std::uint16_t, shards::ShardSum> unneeded_;
@@ -52,21 +52,21 @@ class PartitionCheck {
 // The partitions that a scan reads whatever their sums say: those whose weekly turn has come, and
 // those that it has begun to read. Each stays until it is read to its end, so that equal sums hide
 // no block that the disk has failed to read.
-class OwedReads {
+class PendingReads {
   public:
-    explicit OwedReads(std::uint64_t unix_ms) : turn_(unix_ms) {}
+    explicit PendingReads(std::uint64_t unix_ms) : turn_(unix_ms) {}
     void advance(std::uint64_t unix_ms);
     void begin(std::uint16_t partition) { is_owed_[partition] = true; }
     void end(std::uint16_t partition) { is_owed_[partition] = false; }
     [[nodiscard]] bool includes(std::uint16_t partition) const { return is_owed_[partition]; }
 
   private:
-    meta::WeeklyTurn turn_;
+    meta::WeeklySchedule turn_;
     std::vector<bool> is_owed_ = std::vector<bool>(base::partitions());
 };
 
 // Whether shards of the partition are still moving to this disk, or away from it.
-bool takes_over(const meta::PartitionPlaces& places, const base::DiskId& disk);
-bool hands_over(const meta::PartitionPlaces& places, const base::DiskId& disk);
+bool takes_over(const meta::PartitionDisks& places, const base::DiskId& disk);
+bool hands_over(const meta::PartitionDisks& places, const base::DiskId& disk);
 
 }  // namespace hamster::reconcile

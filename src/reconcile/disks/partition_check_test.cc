@@ -191,10 +191,12 @@ class FrailIndex final : public shards::Store {
         return real_->create(id, bytes, mode);
     }
     Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
-                                    shards::Ahead ahead) override {
+                                    shards::ReadAhead ahead) override {
         return real_->read(id, stripe, ahead);
     }
-    Task<Result<void>> verify_home(ShardId id) override { return real_->verify_home(id); }
+    Task<Result<void>> verify_commit_record(ShardId id) override {
+        return real_->verify_commit_record(id);
+    }
     Task<Result<void>> remove(std::vector<ShardId> ids) override {
         return real_->remove(std::move(ids));
     }
@@ -341,11 +343,11 @@ TEST(GraceList, NoShardSlipsIntoACrowd) {
     EXPECT_EQ(list.since(all.front()), 1000U);
 }
 
-TEST(WeeklyTurn, EachPartitionHasOne) {
+TEST(WeeklySchedule, EachPartitionHasOne) {
     constexpr std::uint64_t kBegun = 1'800'000'000'000;
-    meta::WeeklyTurn turn(kBegun);
+    meta::WeeklySchedule turn(kBegun);
     std::vector<int> turns(base::partitions());
-    for (std::uint64_t ms = 0; ms <= meta::WeeklyTurn::kWeekMs; ms += 3'600'000) {
+    for (std::uint64_t ms = 0; ms <= meta::WeeklySchedule::kWeekMs; ms += 3'600'000) {
         turn.advance(kBegun + ms);
         for (std::uint16_t i = 0; i < base::partitions(); ++i) turns[i] += turn.includes(i) ? 1 : 0;
     }

@@ -20,7 +20,7 @@ constexpr std::size_t kPagesOfOthers = 16;
 
 // One shard less, and it could not be read.
 bool can_lose_no_shard(const ReconcileContext& context, const proto::Blob& blob,
-                       const meta::PartitionPlaces& places) {
+                       const meta::PartitionDisks& places) {
     std::uint32_t away = 0;
     for (std::size_t i = 0; i < std::min<std::size_t>(meta::width_of(blob), places.nodes.size());
          ++i) {
@@ -31,7 +31,7 @@ bool can_lose_no_shard(const ReconcileContext& context, const proto::Blob& blob,
 }
 
 // How many blobs lack a shard, if the counts show that none lacks one on this node. Else 0.
-Task<std::uint64_t> degraded_elsewhere(const ReconcileContext* context, const DisksAtWork* disks) {
+Task<std::uint64_t> degraded_elsewhere(const ReconcileContext* context, const ActiveDisks* disks) {
     const meta::BlobCensus* const census = context->options->census;
     std::uint64_t blobs = 0;
     TimeSlice time_slice(context);
@@ -62,7 +62,7 @@ Task<bool> fill_in_on(DiskWorkPtr disk, meta::View view, std::vector<meta::BlobE
 
 Task<bool> look_into_suspects_on(DiskWorkPtr disk, Walker::Round* round) {
     if (disk->context.holds_up_others()) co_return false;
-    co_await disk->walker.look_into_suspects(round);
+    co_await disk->walker.repair_suspects(round);
     co_return true;
 }
 
@@ -114,7 +114,7 @@ Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* ro
         const std::vector<bool> done = co_await runtime::when_all(std::move(fillings));
         const bool has_failed = std::ranges::count(done, false) > 0;
         counted += done.empty() || has_failed ? 1 : 0;
-        round->pass.note_look();
+        round->pass.note_scanned();
         search->has_failed |= has_failed;
         if (!search->after) {
             if (search->is_for_risk) degraded_ = search->seen;

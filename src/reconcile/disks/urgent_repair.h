@@ -14,7 +14,7 @@ namespace hamster::reconcile {
 
 class UrgentRepair {
   public:
-    UrgentRepair(const ReconcileContext* context, const DisksAtWork* disks)
+    UrgentRepair(const ReconcileContext* context, const ActiveDisks* disks)
         : context_(context), disks_(disks) {}
 
     // One call at a time.
@@ -46,7 +46,7 @@ class UrgentRepair {
     runtime::Task<Result<Fillings>> next_page(Search* search, Walker::Round* round);
 
     const ReconcileContext* context_;
-    const DisksAtWork* disks_;
+    const ActiveDisks* disks_;
     runtime::Semaphore one_pressing_{1};
     Search at_risk_{.is_for_risk = true};
     Search others_;

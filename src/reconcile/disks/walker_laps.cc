@@ -109,7 +109,7 @@ class Walker::Laps {
     }
 
     Task<bool> run(Jobs jobs) {
-        round_->pass.note_look();
+        round_->pass.note_scanned();
         std::map<base::BlobId, Tally> done;
         for (const Job& job : jobs) done[job.blob.blob].add(job);
         const Jobs failed = co_await walker_->run(std::move(jobs), round_);
@@ -152,7 +152,7 @@ class Walker::Laps {
             --walker_->shared_->gathered;
             const std::uint16_t number = base::partition_of(blob);
             Partition& partition = partitions_[number];
-            CO_TRY_ASSIGN(const meta::PartitionPlaces places, view.places(number));
+            CO_TRY_ASSIGN(const meta::PartitionDisks places, view.places(number));
             if (places.version != partition.version) partition.is_outdated = true;
             CO_TRY_ASSIGN(std::optional<proto::Blob> there, row);
             if (there) {

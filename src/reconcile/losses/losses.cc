@@ -21,7 +21,7 @@ constexpr std::uint64_t kHeardWithinMs = 1'000;    // other nodes have applied a
 constexpr std::size_t kMaxDamagedLost = 64 * 1024;
 
 // The slots whose shard is where the layout says.
-erasure::Slots slots_in_place(const Remains& remains) {
+erasure::Slots slots_in_place(const SurvivingShards& remains) {
     erasure::Slots slots;
     for (const objects::BlobPlace::Shard& shard : remains.shards) {
         const auto is_it = [&shard](const objects::BlobPlace::Shard& place) {
@@ -37,7 +37,7 @@ Task<Result<void>> read_to_end(objects::ReadPath* reader, meta::View view, meta:
     CO_TRY_ASSIGN(auto opened, co_await reader->open_blob(std::move(view), std::move(blob)));
     while (true) {
         CO_TRY_ASSIGN(auto piece, co_await opened->next());
-        pass->note_look();
+        pass->note_scanned();
         if (piece.empty()) co_return Result<void>{};
     }
 }
@@ -119,7 +119,8 @@ Task<Result<PutBackStep>> Losses::go_on(std::uint64_t number, std::uint64_t offs
     const runtime::Time begun = context_->now();
     while (!session->outcome && !job.feed().wanted() &&
            context_->ms_since(begun) < kAnswerWithinMs) {
-        co_await context_->control->clock.sleep(std::chrono::milliseconds(FileFeed::kLookEveryMs));
+        co_await context_->control->clock.sleep(
+            std::chrono::milliseconds(FileTransfer::kLookEveryMs));
     }
     if (session->outcome) sessions_.erase(number);
     if (session->outcome && !*session->outcome) {
@@ -160,20 +161,20 @@ Task<Result<void>> Losses::look_at_next() {
         damaged_.clear();
         damaged_since_ = context_->now();
     }
-    CO_TRY_ASSIGN(auto asked, co_await remains_of(context_, view, std::move(blobs)));
-    std::vector<const Remains*> found;
-    for (const Remains& remains : asked) {
+    CO_TRY_ASSIGN(auto asked, co_await find_surviving_shards(context_, view, std::move(blobs)));
+    std::vector<const SurvivingShards*> found;
+    for (const SurvivingShards& remains : asked) {
         if (context_->is_stopping()) break;
         CO_TRY_ASSIGN(auto noted, co_await note_if_found(view, &remains));
         if (noted) found.push_back(&remains);
     }
     if (!found.empty()) (void)co_await context_->pause(kHeardWithinMs);
-    for (const Remains* remains : found) co_await hasten_repair(remains);
+    for (const SurvivingShards* remains : found) co_await hasten_repair(remains);
     co_return Result<void>{};
 }
 
 // Only a read tells whether the shards that are there are good.
-Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains) {
+Task<Result<bool>> Losses::note_if_found(meta::View view, const SurvivingShards* remains) {
     const base::BlobId id = remains->entry.id;
     erasure::Slots there;
     for (const objects::BlobPlace::Shard& shard : remains->shards) there.add(shard.slot.value);
@@ -197,7 +198,7 @@ Task<Result<bool>> Losses::note_if_found(meta::View view, const Remains* remains
 
 // A node that is asked for a shard which it lacks restores it at once. One that has not heard yet
 // that the blob is found leaves it to its next walk.
-Task<void> Losses::hasten_repair(const Remains* remains) {
+Task<void> Losses::hasten_repair(const SurvivingShards* remains) {
     const erasure::Slots there = slots_in_place(*remains);
     for (const objects::BlobPlace::Shard& place : remains->places) {
         if (there.has(place.slot.value)) continue;

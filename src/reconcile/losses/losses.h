@@ -21,7 +21,7 @@
 
 namespace hamster::reconcile {
 
-struct Remains;
+struct SurvivingShards;
 
 // The progress of one `hamster put-back`.
 struct PutBackStep {
@@ -56,8 +56,8 @@ class Losses {
     runtime::Task<void> work(std::shared_ptr<Session> session);
     jobs::Step step(jobs::Job* job);
     runtime::Task<Result<void>> look_at_next();
-    runtime::Task<Result<bool>> note_if_found(meta::View view, const Remains* remains);
-    runtime::Task<void> hasten_repair(const Remains* remains);
+    runtime::Task<Result<bool>> note_if_found(meta::View view, const SurvivingShards* remains);
+    runtime::Task<void> hasten_repair(const SurvivingShards* remains);
 
     const ReconcileContext* context_;
     Pass pass_{context_};

@@ -18,7 +18,7 @@ namespace {
 
 // Before anybody was asked.
 struct RemainsSurvey {
-    std::vector<Remains> blobs;
+    std::vector<SurvivingShards> blobs;
     std::vector<shards::ShardId> shards;  // all slots of one blob after the other
     std::vector<base::DiskId> members;
 };
@@ -40,16 +40,16 @@ Result<RemainsSurvey> survey_remains(const meta::View& view, const objects::Opti
     return survey;
 }
 
-void note_holdings(const base::DiskId& disk, const std::vector<objects::Holding>& holdings,
+void note_holdings(const base::DiskId& disk, const std::vector<objects::ShardState>& holdings,
                    RemainsSurvey* survey) {
     auto holding = holdings.begin();
-    for (Remains& blob : survey->blobs) {
+    for (SurvivingShards& blob : survey->blobs) {
         for (std::uint32_t i = 0; i < blob.shape.width(); ++i, ++holding) {
-            if (*holding == objects::Holding::kUnknown) blob.silent = disk;
-            if (*holding == objects::Holding::kUnknown || *holding == objects::Holding::kNone)
+            if (*holding == objects::ShardState::kUnknown) blob.silent = disk;
+            if (*holding == objects::ShardState::kUnknown || *holding == objects::ShardState::kNone)
                 continue;
-            blob.is_beyond_repair |= *holding == objects::Holding::kBeyondRepair;
-            if (*holding == objects::Holding::kWhole) blob.intact.add(i);
+            blob.is_beyond_repair |= *holding == objects::ShardState::kBeyondRepair;
+            if (*holding == objects::ShardState::kWhole) blob.intact.add(i);
             blob.shards.push_back({base::Slot{static_cast<std::uint8_t>(i)}, disk});
         }
     }
@@ -98,11 +98,11 @@ Result<void> judge_parts(const meta::View& view, LostVersion* lost) {
     std::set<base::BlobId> blobs;
     bool awaits_repair = false;
     for (LostVersion::Part& part : lost->parts) {
-        const Remains& remains = part.remains;
+        const SurvivingShards& remains = part.remains;
         const objects::Readability now = remains.readability();
         if (now == objects::Readability::kReadable) continue;
         if (remains.silent) {
-            return fail(Code::kPrecondition, about_silent_disk(view, *remains.silent));
+            return fail(Code::kPrecondition, advice_for_unreachable_disk(view, *remains.silent));
         }
         if (now == objects::Readability::kUnavailable) {
             awaits_repair = true;
@@ -125,7 +125,7 @@ Result<void> judge_parts(const meta::View& view, LostVersion* lost) {
 
 }  // namespace
 
-objects::Readability Remains::readability() const {
+objects::Readability SurvivingShards::readability() const {
     erasure::Slots slots;
     for (const objects::BlobPlace::Shard& shard : shards) slots.add(shard.slot.value);
     return objects::readability_of(
@@ -134,20 +134,20 @@ objects::Readability Remains::readability() const {
                     .is_beyond_repair = is_beyond_repair || meta::is_accepted_as_lost(entry.blob)});
 }
 
-Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context, meta::View view,
-                                              std::vector<meta::BlobEntry> blobs) {
+Task<Result<std::vector<SurvivingShards>>> find_surviving_shards(
+    const ReconcileContext* context, meta::View view, std::vector<meta::BlobEntry> blobs) {
     auto work = [&view, context, &blobs] {
         return survey_remains(view, context->node->options, blobs);
     };
     CO_TRY_ASSIGN(RemainsSurvey survey,
                   co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                  runtime::WorkKind::kBackground));
-    std::vector<Task<std::vector<objects::Holding>>> asking;
+    std::vector<Task<std::vector<objects::ShardState>>> asking;
     asking.reserve(survey.members.size());
     for (const base::DiskId& disk : survey.members) {
         asking.push_back(context->data_path->client().look_up_at(disk, survey.shards));
     }
-    const std::vector<std::vector<objects::Holding>> answers =
+    const std::vector<std::vector<objects::ShardState>> answers =
         co_await runtime::when_all(std::move(asking));
     for (std::size_t i = 0; i < answers.size(); ++i) {
         note_holdings(survey.members[i], answers[i], &survey);
@@ -165,7 +165,7 @@ Task<Result<LostVersion>> find_lost(const ReconcileContext* context, VersionPlac
     CO_TRY_ASSIGN(LostVersion lost,
                   co_await runtime::run_blocking(&context->control->pool, std::move(work),
                                                  runtime::WorkKind::kBackground));
-    CO_TRY_ASSIGN(auto asked, co_await remains_of(context, view, std::move(blobs)));
+    CO_TRY_ASSIGN(auto asked, co_await find_surviving_shards(context, view, std::move(blobs)));
     for (std::size_t i = 0; i < lost.parts.size(); ++i) {
         lost.parts[i].remains = std::move(asked[i]);
     }

@@ -16,7 +16,7 @@
 
 namespace hamster::reconcile {
 
-struct Remains {
+struct SurvivingShards {
     meta::BlobEntry entry;
     objects::Shape shape;
     std::vector<objects::BlobPlace::Shard> places;  // where the layout has its shards
@@ -31,15 +31,14 @@ struct Remains {
 };
 
 // Queries all disks, and returns the results in the order of `blobs`. kCorrupt: a row is invalid.
-runtime::Task<Result<std::vector<Remains>>> remains_of(const ReconcileContext* context,
-                                                       meta::View view,
-                                                       std::vector<meta::BlobEntry> blobs);
+runtime::Task<Result<std::vector<SurvivingShards>>> find_surviving_shards(
+    const ReconcileContext* context, meta::View view, std::vector<meta::BlobEntry> blobs);
 
 struct LostVersion {
     struct Part {
         proto::Part row;
         std::uint64_t offset = 0;  // in the object
-        Remains remains;
+        SurvivingShards remains;
         bool is_lost = false;  // of parts that share a blob, only the first one says so
     };
     base::BucketId bucket;

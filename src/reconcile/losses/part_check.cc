@@ -17,7 +17,7 @@ namespace hamster::reconcile {
 using runtime::Task;
 
 Task<Result<void>> PartSource::next_piece() {
-    const objects::ByteRange range{left_.offset, std::min(left_.length, FileFeed::kPieceBytes)};
+    const objects::ByteRange range{left_.offset, std::min(left_.length, FileTransfer::kPieceBytes)};
     CO_TRY_ASSIGN(piece_, co_await feed_->fetch(range));
     at_ = 0;
     left_ = {left_.offset + range.length, left_.length - range.length};
@@ -72,11 +72,11 @@ void PartCheck::expect(const proto::Checksum& checksum) {
     has_proof_ |= *kind != crypto::DigestKind::kMd5;
 }
 
-Task<Result<PieceMarks>> PartCheck::run(FileFeed* feed, std::optional<crypto::Key256> key) {
-    PieceMarks marks;
+Task<Result<PieceHashes>> PartCheck::run(FileTransfer* feed, std::optional<crypto::Key256> key) {
+    PieceHashes marks;
     const std::uint64_t size = part_->row.size();
     PartSource plain(context_, feed, {part_->offset, size}, &marks, &digests_);
-    std::optional<objects::SealingSource> sealed;
+    std::optional<objects::EncryptingSource> sealed;
     const bool is_compressed = part_->remains.entry.blob.has_compressed();
     if (key && !is_compressed) {
         sealed.emplace(&plain, *key, size, &context_->control->pool,
@@ -113,7 +113,7 @@ Task<Result<void>> PartCheck::read_to_end(objects::BodySource* plain) {
 
 Task<Result<base::Buffer>> PartCheck::read_slice(objects::BlobPlace::Shard shard,
                                                  std::uint32_t stripe) {
-    const Remains& remains = part_->remains;
+    const SurvivingShards& remains = part_->remains;
     const shards::ShardId id{remains.entry.id, shard.slot};
     return context_->read_slice(shard.node, {id, stripe}, remains.shape.slice_length(stripe));
 }
@@ -160,9 +160,9 @@ Result<void> PartCheck::verdict(std::uint64_t hash) {
                                           base::hex_encode(base::as_bytes(known_[i].value))));
     }
     const proto::Blob& blob = part_->remains.entry.blob;
-    const objects::Likeness likeness =
+    const objects::HashMatch hash_match =
         blob.has_compressed() ? objects::compare_plain(hash, blob) : objects::compare(hash, blob);
-    if (likeness != objects::Likeness::kSame) {
+    if (hash_match != objects::HashMatch::kSame) {
         differences.emplace_back("it has another hash than the body that was stored");
     }
     differences.insert(differences.end(), other_shards_.begin(), other_shards_.end());

@@ -11,13 +11,13 @@
 #include <vector>
 
 #include "crypto/digest.h"
-#include "reconcile/losses/file_feed.h"
+#include "reconcile/losses/file_transfer.h"
 #include "reconcile/losses/lost_version.h"
 
 namespace hamster::reconcile {
 
 // The SHA-256 of each piece of a part, as it was when it was checked.
-using PieceMarks = std::vector<std::string>;
+using PieceHashes = std::vector<std::string>;
 
 // One part, as it comes from the file.
 class PartSource final : public objects::BodySource {
@@ -26,8 +26,8 @@ class PartSource final : public objects::BodySource {
     // piece that differs from its recorded hash fails with kConflict before any of it is returned,
     // because the body's key must never encrypt different bytes that reach a disk. `digests`
     // receive all bytes.
-    PartSource(const ReconcileContext* context, FileFeed* feed, objects::ByteRange range,
-               PieceMarks* marks, std::vector<crypto::Digest>* digests)
+    PartSource(const ReconcileContext* context, FileTransfer* feed, objects::ByteRange range,
+               PieceHashes* marks, std::vector<crypto::Digest>* digests)
         : context_(context), feed_(feed), left_(range), marks_(marks), digests_(digests) {}
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
 
@@ -35,9 +35,9 @@ class PartSource final : public objects::BodySource {
     runtime::Task<Result<void>> next_piece();
 
     const ReconcileContext* context_;
-    FileFeed* feed_;
+    FileTransfer* feed_;
     objects::ByteRange left_;  // to be fetched
-    PieceMarks* marks_;
+    PieceHashes* marks_;
     std::vector<crypto::Digest>* digests_;
     std::size_t pieces_ = 0;
     std::string piece_;
@@ -52,7 +52,7 @@ class PartCheck {
 
     // Runs the check; call it once. `key` is the body's key, if it is encrypted. Fails with
     // kPrecondition if the file differs (the context says how), or if MD5 is the only evidence.
-    runtime::Task<Result<PieceMarks>> run(FileFeed* feed, std::optional<crypto::Key256> key);
+    runtime::Task<Result<PieceHashes>> run(FileTransfer* feed, std::optional<crypto::Key256> key);
 
   private:
     struct Known {

@@ -12,7 +12,7 @@ namespace hamster::reconcile {
 using runtime::Task;
 
 Task<Result<void>> PutBack::run() {
-    std::vector<std::pair<const Part*, PieceMarks>> to_store;
+    std::vector<std::pair<const Part*, PieceHashes>> to_store;
     for (const Part& part : lost_.parts) {
         CO_TRY_ASSIGN(auto key, co_await key_of(&part));
         PartCheck check(context_, &lost_, &part);
@@ -61,7 +61,7 @@ Task<Result<std::optional<crypto::Key256>>> PutBack::key_of(const Part* part) {
 }
 
 // What was not encrypted is now, if the cluster has begun to encrypt everything since.
-Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* marks) {
+Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceHashes* marks) {
     CO_TRY_ASSIGN(auto key, co_await key_of(part));
     const proto::Blob& old = part->remains.entry.blob;
     const keys::KeyRing* const keys = context_->node->options.keys;
@@ -71,15 +71,16 @@ Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* m
     }
     std::vector<crypto::Digest> none;
     PartSource plain(context_, &feed_, {part->offset, part->row.size()}, marks, &none);
-    const keys::Sealer sealer{old.seal().master()};  // without a seal: the cluster's own key
-    if (old.has_compressed()) {                      // apply compares the hashes
+    const keys::SealingKey sealing_key{
+        old.seal().master()};    // without a seal: the cluster's own key
+    if (old.has_compressed()) {  // apply compares the hashes
         const auto mode = old.compressed().may_be_encrypted() ? proto::Compression::ALSO_ENCRYPTED
                                                               : proto::Compression::ON;
-        const keys::Sealer* const by = key || gets_key ? &sealer : nullptr;
+        const keys::SealingKey* const by = key || gets_key ? &sealing_key : nullptr;
         auto repacked = co_await context_->data_path->store(&plain, part->row.size(), by, mode);
         co_return repacked;
     }
-    std::optional<objects::SealingSource> sealed;
+    std::optional<objects::EncryptingSource> sealed;
     if (key) {
         sealed.emplace(&plain, *key, part->row.size(), &context_->control->pool,
                        objects::Lease(context_->data_path->memory().bodies()));
@@ -87,9 +88,9 @@ Task<Result<objects::StoredBody>> PutBack::store(const Part* part, PieceMarks* m
     objects::BodySource* const source =
         sealed ? static_cast<objects::BodySource*>(&*sealed) : &plain;
     auto stored =
-        co_await context_->data_path->store(source, old.size(), gets_key ? &sealer : nullptr);
+        co_await context_->data_path->store(source, old.size(), gets_key ? &sealing_key : nullptr);
     CO_TRY(stored);
-    if (gets_key || objects::compare(stored->blob->geometry(), old) == objects::Likeness::kSame)
+    if (gets_key || objects::compare(stored->blob->geometry(), old) == objects::HashMatch::kSame)
         co_return stored;
     co_await context_->data_path->discard(std::move(*stored));
     co_return fail(Code::kUnavailable, "what was stored has another hash than what was checked");

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "reconcile/losses/file_feed.h"
+#include "reconcile/losses/file_transfer.h"
 #include "reconcile/losses/lost_version.h"
 #include "reconcile/losses/part_check.h"
 #include "reconcile/report.h"
@@ -32,7 +32,7 @@ class PutBack {
     // Verifies the file and restores the lost parts. Call it once.
     runtime::Task<Result<void>> run();
 
-    FileFeed& feed() { return feed_; }
+    FileTransfer& feed() { return feed_; }
     [[nodiscard]] bool is_checked() const { return is_checked_; }
     // What is committed so far.
     [[nodiscard]] Backlog done() const { return done_; }
@@ -41,14 +41,14 @@ class PutBack {
     using Part = LostVersion::Part;
     // Nullopt: the part is not encrypted.
     runtime::Task<Result<std::optional<crypto::Key256>>> key_of(const Part* part);
-    runtime::Task<Result<objects::StoredBody>> store(const Part* part, PieceMarks* marks);
+    runtime::Task<Result<objects::StoredBody>> store(const Part* part, PieceHashes* marks);
     runtime::Task<Result<void>> commit(const Part* part, objects::StoredBody* body);
 
     const ReconcileContext* context_;
     const LostVersion lost_;
     const std::optional<crypto::Key256> clients_;
     const proto::Caller caller_;
-    FileFeed feed_;
+    FileTransfer feed_;
     bool is_checked_ = false;
     Backlog done_;
 };

@@ -7,15 +7,15 @@
 
 namespace hamster::reconcile {
 
-Risk risk_of(std::uint32_t k, std::span<const objects::Holding> slots) {
+Risk risk_of(std::uint32_t k, std::span<const objects::ShardState> slots) {
     HAMSTER_ASSERT(k > 0);
-    const auto count = [slots](objects::Holding what) {
+    const auto count = [slots](objects::ShardState what) {
         return static_cast<std::uint32_t>(std::ranges::count(slots, what));
     };
     const objects::ShardTally shards{
-        .intact = count(objects::Holding::kWhole),
-        .recoverable = count(objects::Holding::kDamaged) + count(objects::Holding::kUnknown),
-        .is_beyond_repair = count(objects::Holding::kBeyondRepair) > 0};
+        .intact = count(objects::ShardState::kWhole),
+        .recoverable = count(objects::ShardState::kDamaged) + count(objects::ShardState::kUnknown),
+        .is_beyond_repair = count(objects::ShardState::kBeyondRepair) > 0};
     const objects::Readability now = objects::readability_of(k, shards);
     if (now == objects::Readability::kReadable)
         return shards.intact > k ? Risk::kSafe : Risk::kAtRisk;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "objects/peers/holding.h"
+#include "objects/peers/shard_state.h"
 
 namespace hamster::reconcile {
 
@@ -25,7 +25,7 @@ enum class Risk : std::uint8_t {
 
 // Classifies a blob that needs any `k` shards. `slots` has the best state that any node reports of
 // each.
-Risk risk_of(std::uint32_t k, std::span<const objects::Holding> slots);
+Risk risk_of(std::uint32_t k, std::span<const objects::ShardState> slots);
 
 // Names an object version; a zero id is the null version. As a cursor, no key means the bucket's
 // end.

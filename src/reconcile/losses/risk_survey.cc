@@ -31,20 +31,20 @@ constexpr runtime::Micros kUnconfirmed = std::chrono::seconds(60);
 
 // The best that is known of a slot that has several places. Repair has tried the damaged copies
 // before it gives a shard up.
-objects::Holding better(objects::Holding a, objects::Holding b) {
-    for (const objects::Holding best :
-         {objects::Holding::kWhole, objects::Holding::kUnknown, objects::Holding::kBeyondRepair,
-          objects::Holding::kDamaged}) {
+objects::ShardState better(objects::ShardState a, objects::ShardState b) {
+    for (const objects::ShardState best :
+         {objects::ShardState::kWhole, objects::ShardState::kUnknown,
+          objects::ShardState::kBeyondRepair, objects::ShardState::kDamaged}) {
         if (a == best || b == best) return best;
     }
-    return objects::Holding::kNone;
+    return objects::ShardState::kNone;
 }
 
 struct SurveyedBlob {
     std::size_t version = 0;  // of the page
     base::BlobId id;
     std::uint32_t k = 1;
-    std::vector<objects::Holding> slots;
+    std::vector<objects::ShardState> slots;
     std::uint64_t lost_ms = 0;      // as in its row
     std::uint64_t accepted_ms = 0;  // for this version: a copy may share the blob
 };
@@ -75,7 +75,7 @@ class Surveyor {
     Result<void> add(const meta::VersionEntry& entry, const VersionPlace& place);
     Result<void> note_accepted(const base::BucketId& bucket, const VersionPlace& place);
     Result<void> add_blob(const proto::Part& part);
-    Result<const meta::PartitionPlaces*> places(std::uint16_t partition);
+    Result<const meta::PartitionDisks*> places(std::uint16_t partition);
     [[nodiscard]] bool is_enough() const {
         return out_.page.unsafe.size() >= kPageVersions || out_.blobs.size() >= kPageBlobs;
     }
@@ -83,9 +83,9 @@ class Surveyor {
     const meta::View* view_;
     const base::NodeId founder_;
     const keys::KeyRing* ring_;  // may be null
-    keys::KeySurvey keys_;
+    keys::KeyStatus keys_;
     std::set<base::DiskId> members_;
-    std::map<std::uint16_t, meta::PartitionPlaces> places_;
+    std::map<std::uint16_t, meta::PartitionDisks> places_;
     Survey out_;
 };
 
@@ -108,7 +108,7 @@ Result<void> Surveyor::read_members() {
 
 Result<Survey> Surveyor::run(VersionPlace at) {
     TRY(read_members());
-    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeySurvey{});
+    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeyStatus{});
     for (std::size_t reads = 0; reads < kPageVersions; ++reads) {  // buckets may be empty
         TRY_ASSIGN(const auto bucket, bucket_at(at));
         if (!bucket) return std::move(out_);
@@ -137,7 +137,7 @@ Result<Survey> Surveyor::run(VersionPlace at) {
 
 Result<Survey> Surveyor::run_for(std::span<const VersionPlace> named) {
     TRY(read_members());
-    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeySurvey{});
+    if (ring_ != nullptr) keys_ = ring_->survey(*view_).value_or(keys::KeyStatus{});
     for (const VersionPlace& place : named) {
         TRY_ASSIGN(const auto bucket, view_->bucket(place.bucket));
         const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
@@ -197,7 +197,7 @@ Result<void> Surveyor::add_blob(const proto::Part& part) {
     judged.id = entry.id;
     judged.lost_ms = entry.blob.lost_ms();
     judged.k = shape->k();
-    judged.slots.assign(shape->width(), objects::Holding::kNone);
+    judged.slots.assign(shape->width(), objects::ShardState::kNone);
     TRY_ASSIGN(const auto* places, this->places(base::partition_of(entry.id)));
     for (std::uint32_t i = 0; i < shape->width(); ++i) {
         const base::Slot slot{static_cast<std::uint8_t>(i)};
@@ -209,7 +209,7 @@ Result<void> Surveyor::add_blob(const proto::Part& part) {
     return {};
 }
 
-Result<const meta::PartitionPlaces*> Surveyor::places(std::uint16_t partition) {
+Result<const meta::PartitionDisks*> Surveyor::places(std::uint16_t partition) {
     auto known = places_.find(partition);
     if (known == places_.end()) {
         TRY_ASSIGN(auto read, view_->places(partition));
@@ -225,11 +225,12 @@ std::vector<shards::ShardId> shards_of(const std::vector<Inquiry>& inquiries) {
     return shards;
 }
 
-void note_answer(const std::vector<Inquiry>& inquiries, const std::vector<objects::Holding>& answer,
-                 std::vector<SurveyedBlob>* blobs) {
+void note_answer(const std::vector<Inquiry>& inquiries,
+                 const std::vector<objects::ShardState>& answer, std::vector<SurveyedBlob>* blobs) {
     HAMSTER_ASSERT(answer.size() == inquiries.size(), answer.size(), inquiries.size());
     for (std::size_t i = 0; i < answer.size(); ++i) {
-        objects::Holding& slot = (*blobs)[inquiries[i].blob].slots[inquiries[i].shard.slot.value];
+        objects::ShardState& slot =
+            (*blobs)[inquiries[i].blob].slots[inquiries[i].shard.slot.value];
         slot = better(slot, answer[i]);
     }
 }
@@ -242,7 +243,7 @@ std::map<base::DiskId, std::vector<Inquiry>> inquiries_of_all_disks(
         const SurveyedBlob& blob = blobs[i];
         if (risk_of(blob.k, blob.slots) < Risk::kUnavailable) continue;
         for (std::size_t slot = 0; slot < blob.slots.size(); ++slot) {
-            if (blob.slots[slot] == objects::Holding::kWhole) continue;
+            if (blob.slots[slot] == objects::ShardState::kWhole) continue;
             const shards::ShardId shard{blob.id, base::Slot{static_cast<std::uint8_t>(slot)}};
             for (const base::DiskId& disk : disks) inquiries[disk].push_back({shard, i});
         }
@@ -269,7 +270,7 @@ Task<Result<RiskPage>> ask_holders(const ReconcileContext* context, meta::View v
             CO_TRY_ASSIGN(const auto disks, objects::members_to_search(view));
             survey.inquiries = inquiries_of_all_disks(survey.blobs, disks);
         }
-        std::vector<Task<std::vector<objects::Holding>>> asking;
+        std::vector<Task<std::vector<objects::ShardState>>> asking;
         asking.reserve(survey.inquiries.size());
         for (const auto& [disk, inquiries] : survey.inquiries) {
             asking.push_back(context->data_path->client().look_up_at(disk, shards_of(inquiries)));

@@ -19,18 +19,18 @@ using testing::run_reconciling;
 using testing::SimCluster;
 
 TEST(Risk, FollowsFromWhatIsLeft) {
-    constexpr auto kWhole = objects::Holding::kWhole;
-    constexpr auto kNone = objects::Holding::kNone;
-    const auto of = [](std::uint32_t k, const std::vector<objects::Holding>& slots) {
+    constexpr auto kWhole = objects::ShardState::kWhole;
+    constexpr auto kNone = objects::ShardState::kNone;
+    const auto of = [](std::uint32_t k, const std::vector<objects::ShardState>& slots) {
         return risk_of(k, slots);
     };
     EXPECT_EQ(of(2, {kWhole, kWhole, kWhole}), Risk::kSafe);
     EXPECT_EQ(of(2, {kWhole, kNone, kWhole}), Risk::kAtRisk);
-    EXPECT_EQ(of(2, {kWhole, kNone, objects::Holding::kDamaged}), Risk::kUnavailable);
-    EXPECT_EQ(of(2, {kWhole, kWhole, objects::Holding::kDamaged}), Risk::kAtRisk);
-    EXPECT_EQ(of(2, {kWhole, kNone, objects::Holding::kUnknown}), Risk::kUnavailable);
+    EXPECT_EQ(of(2, {kWhole, kNone, objects::ShardState::kDamaged}), Risk::kUnavailable);
+    EXPECT_EQ(of(2, {kWhole, kWhole, objects::ShardState::kDamaged}), Risk::kAtRisk);
+    EXPECT_EQ(of(2, {kWhole, kNone, objects::ShardState::kUnknown}), Risk::kUnavailable);
     EXPECT_EQ(of(2, {kWhole, kNone, kNone}), Risk::kLost);
-    EXPECT_EQ(of(2, {kWhole, kWhole, objects::Holding::kBeyondRepair}), Risk::kLost);
+    EXPECT_EQ(of(2, {kWhole, kWhole, objects::ShardState::kBeyondRepair}), Risk::kLost);
     EXPECT_EQ(of(4, {kWhole, kWhole, kWhole, kWhole, kNone, kWhole}), Risk::kSafe);
     EXPECT_EQ(of(1, {kWhole}), Risk::kAtRisk) << "there is no other copy";
     EXPECT_EQ(of(1, {}), Risk::kLost) << "no row says where it is";

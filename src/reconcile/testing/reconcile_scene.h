@@ -53,14 +53,14 @@ struct ReconcileScene {
     std::optional<runtime::Micros> time_slice = {};  // none: as in a node
     std::uint64_t reserve_bytes = 0;
     std::size_t disks = 1;
-    const jobs::Outlet* outlet = nullptr;
+    const jobs::EgressGate* egress_gate = nullptr;
 
     [[nodiscard]] SceneOptions of_data_path() const {
         return {nodes, seed, body_memory_bytes, level, encrypts, reserve_bytes, disks};
     }
     [[nodiscard]] StartRepair start_repair() const {
         Options options;
-        options.outlet = outlet;
+        options.egress_gate = egress_gate;
         if (time_slice) options.time_slice = *time_slice;
         options.gc_grace_ms = grace_ms;
         options.orphan_grace_ms = grace_ms;

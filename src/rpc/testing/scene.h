@@ -61,8 +61,8 @@ class TestHandler final : public Handler {
         posts.push_back(std::move(payload));
     }
     bool admits(NodeId node) override { return !removed.contains(node); }
-    void on_met(NodeId node) override { met.push_back(node); }
-    void on_cut(NodeId node) override { cuts.push_back(node); }
+    void on_connected(NodeId node) override { met.push_back(node); }
+    void on_disconnected(NodeId node) override { cuts.push_back(node); }
 
     std::map<std::string, int> runs;  // by payload
     std::vector<std::string> posts;
@@ -77,10 +77,11 @@ class TestHandler final : public Handler {
 };
 
 struct Node {
-    using Tweak = std::function<void(Endpoint*)>;
+    using Tweak = std::function<void(LocalEndpoint*)>;
     Node(runtime::World* on, int number, const Tweak& tweak = {}, std::string listen_on = {})
         : world(on), id(node_id(number)), handler(on) {
-        Endpoint endpoint{.world = on, .handler = &handler, .cluster = cluster_id(1), .node = id};
+        LocalEndpoint endpoint{
+            .world = on, .handler = &handler, .cluster = cluster_id(1), .node = id};
         endpoint.verify = [](runtime::Stream&, const Hello& hello) -> Result<NodeId> {
             return hello.node;
         };

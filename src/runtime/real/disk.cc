@@ -19,9 +19,9 @@
 #include "base/reason.h"
 #include "runtime/disk_quota.h"
 #include "runtime/real/file.h"
+#include "runtime/real/ignored_names.h"
 #include "runtime/real/os.h"
 #include "runtime/real/space.h"
-#include "runtime/real/strays.h"
 
 namespace hamster::runtime::real {
 
@@ -89,7 +89,7 @@ Result<void> Root::remove(const std::string& name) const {
     if (::unlinkat(fd.get(), name.c_str(), 0) == 0) return {};
     if (errno != EISDIR) return os_error(errno, "remove " + name);
     for (const std::string& inside : list(name).value_or(std::vector<std::string>())) {
-        if (!is_litter(inside)) continue;
+        if (!is_file_manager_metadata(inside)) continue;
         std::error_code ignored;  // the directory is not empty then
         std::filesystem::remove_all(std::filesystem::path(path) / name / inside, ignored);
     }
@@ -144,7 +144,7 @@ Result<std::vector<std::string>> Root::list(const std::string& name) const {
 
 using RootPtr = std::shared_ptr<Root>;
 
-Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, Runner runner,
+Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, IoDispatcher runner,
                                               std::shared_ptr<Drive> drive, std::string path,
                                               Disk::Mode mode) {
     auto open = [root, path, mode, calls = runner.calls] {
@@ -214,7 +214,7 @@ Result<void> write_tag(const Root& root, const std::string& name, const std::str
 
 class RealDisk final : public Disk, public DiskQuota {
   public:
-    RealDisk(RootPtr root, Runner runner, std::weak_ptr<Drive> drive)
+    RealDisk(RootPtr root, IoDispatcher runner, std::weak_ptr<Drive> drive)
         : root_(std::move(root)), runner_(std::move(runner)), drive_(std::move(drive)) {}
 
     Task<Result<std::unique_ptr<File>>> open(std::string path, Mode mode) override {
@@ -236,7 +236,7 @@ class RealDisk final : public Disk, public DiskQuota {
     Task<Result<std::vector<std::string>>> list(std::string path) override {
         return runner_.run([root = root_, path] {
             auto names = root->list(path);
-            if (names) std::erase_if(*names, is_stray);
+            if (names) std::erase_if(*names, is_ignored_name);
             if (names && path.empty()) std::erase_if(*names, is_for_git);
             return names;
         });
@@ -272,7 +272,7 @@ class RealDisk final : public Disk, public DiskQuota {
 
   private:
     RootPtr root_;
-    const Runner runner_;
+    const IoDispatcher runner_;
     const std::weak_ptr<Drive> drive_;
     std::mutex mutex_;
     std::map<std::string, Fd> locks_;  // by path; guarded by mutex_
@@ -333,11 +333,11 @@ Result<void> make_root(const std::string& root) {
 
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
                                         BlockingPool* bulk) {
-    return open_disk(std::move(root), create, Runner{pool, bulk != nullptr ? bulk : pool, nullptr},
-                     {});
+    return open_disk(std::move(root), create,
+                     IoDispatcher{pool, bulk != nullptr ? bulk : pool, nullptr}, {});
 }
 
-Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const Runner& runner,
+Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const IoDispatcher& runner,
                                         std::weak_ptr<Drive> drive) {
     HAMSTER_ASSERT(!root.empty());
     while (root.size() > 1 && root.ends_with('/')) {

@@ -16,10 +16,10 @@ namespace hamster::runtime::real {
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingPool* pool,
                                         BlockingPool* bulk = nullptr);
 
-struct Runner;  // drives/calls.h
+struct IoDispatcher;  // drives/calls.h
 
 // The same for the directory of a `Drive`. Open files keep `drive` alive.
-Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const Runner& runner,
+Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const IoDispatcher& runner,
                                         std::weak_ptr<Drive> drive);
 
 }  // namespace hamster::runtime::real

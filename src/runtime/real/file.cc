@@ -126,7 +126,7 @@ ssize_t read_past_cache(const OpenFile& file, std::uint64_t offset, MutableBytes
 // nanoseconds. Zero where the kernel does not say.
 Micros waited_for_processor() {
     constexpr std::size_t kMaxBytes = 128;
-    const std::string text = read_saved_file("/proc/thread-self/schedstat", kMaxBytes).value_or("");
+    const std::string text = read_raw_file("/proc/thread-self/schedstat", kMaxBytes).value_or("");
     const std::string_view rest = std::string_view(text).substr(text.find(' ') + 1);
     return Micros(base::parse_u64(rest.substr(0, rest.find(' '))).value_or(0) / 1000);
 }
@@ -165,12 +165,12 @@ Result<void> OpenFile::write(std::uint64_t offset, const std::vector<Bytes>& pie
 }
 
 std::shared_lock<std::shared_mutex> OpenFile::share() const {
-    const std::lock_guard first(entrance_);
+    const std::lock_guard first(turnstile_);
     return std::shared_lock(writing_);
 }
 
 std::unique_lock<std::shared_mutex> OpenFile::exclude() const {
-    const std::lock_guard first(entrance_);
+    const std::lock_guard first(turnstile_);
     return std::unique_lock(writing_);
 }
 
@@ -327,7 +327,7 @@ Task<Result<std::size_t>> read_guarded(FilePtr file, std::shared_ptr<DriveCalls>
     if (out.empty()) co_return std::size_t{0};
     auto read = [file, calls, offset, out] {
         base::Buffer large;
-        const MutableBytes own = call_memory(out.size(), &large);
+        const MutableBytes own = scratch_buffer(out.size(), &large);
         auto got = file->read(offset, own);
         if (got) calls->borrow([&] { std::copy_n(own.data(), *got, out.data()); });
         return got;
@@ -337,8 +337,8 @@ Task<Result<std::size_t>> read_guarded(FilePtr file, std::shared_ptr<DriveCalls>
 
 // In one system call, each byte to where it stays. A whole slice then lies in a huge page.
 // nullopt: it failed or came short.
-std::optional<Framed> read_apart(const OpenFile& file, Framing framing, int flags) {
-    Framed out;
+std::optional<RecordBytes> read_apart(const OpenFile& file, RecordLayout framing, int flags) {
+    RecordBytes out;
     out.payload = base::Buffer(framing.payload_bytes);
     out.payload.resize(framing.payload_bytes);
     out.frame.resize(framing.head_bytes + framing.tail_bytes);
@@ -353,7 +353,7 @@ std::optional<Framed> read_apart(const OpenFile& file, Framing framing, int flag
 }
 
 // Blocks.
-FramedRead read_in_one_piece(const OpenFile& file, Framing framing) {
+FramedRead read_in_one_piece(const OpenFile& file, RecordLayout framing) {
     base::Buffer all(framing.bytes());
     all.resize(framing.bytes());
     TRY_ASSIGN(const std::size_t size, file.read(framing.offset, all.writable()));
@@ -362,7 +362,7 @@ FramedRead read_in_one_piece(const OpenFile& file, Framing framing) {
 }
 
 // Blocks. It takes its memory only now, so that calls which wait for a stuck drive hold none.
-FramedRead read_framed_now(const OpenFile& file, Framing framing) {
+FramedRead read_framed_now(const OpenFile& file, RecordLayout framing) {
     {
         const DiskTraffic::Operation counted(file.traffic.get(), framing.bytes());
         if (auto read = read_apart(file, framing, 0)) return read;
@@ -371,7 +371,7 @@ FramedRead read_framed_now(const OpenFile& file, Framing framing) {
 }
 
 // As read_at().
-Task<FramedRead> read_framed_at(FilePtr file, BlockingPool* pool, Framing framing) {
+Task<FramedRead> read_framed_at(FilePtr file, BlockingPool* pool, RecordLayout framing) {
     if (auto cached = read_apart(*file, framing, RWF_NOWAIT)) co_return cached;
     auto read = [file, framing] { return read_in_one_piece(*file, framing); };
     co_return co_await run_blocking(pool, std::move(read));
@@ -385,14 +385,14 @@ bool surely_rotates(const Device& device) {
 
 class RealFile final : public FramingFile {
   public:
-    RealFile(FilePtr file, Runner runner, std::shared_ptr<Drive> drive)
+    RealFile(FilePtr file, IoDispatcher runner, std::shared_ptr<Drive> drive)
         : drive_(std::move(drive)), file_(std::move(file)), runner_(std::move(runner)) {}
 
     Task<Result<std::size_t>> read(std::uint64_t offset, MutableBytes out) override {
         if (runner_.is_guarded()) return read_guarded(file_, runner_.calls, offset, out);
         return read_at(file_, runner_.pool, offset, out);
     }
-    Task<FramedRead> read_framed(Framing framing) override {
+    Task<FramedRead> read_framed(RecordLayout framing) override {
         const CallKind kind{.is_long_read =
                                 framing.payload_bytes >= base::SliceMemory::kSliceBytes};
         // A shorter run is not worth a change of threads: the cache may have it.
@@ -481,7 +481,7 @@ class RealFile final : public FramingFile {
         auto work = [how = std::move(how), pieces = std::move(pieces),
                      calls = runner_.calls]() -> Result<T> {
             base::Buffer large;
-            const MutableBytes own = call_memory(size_of(pieces), &large);
+            const MutableBytes own = scratch_buffer(size_of(pieces), &large);
             const bool is_copied = calls->borrow([&] {
                 std::byte* to = own.data();
                 for (const Bytes piece : pieces) to = std::copy_n(piece.data(), piece.size(), to);
@@ -494,7 +494,7 @@ class RealFile final : public FramingFile {
 
     const std::shared_ptr<Drive> drive_;
     const FilePtr file_;
-    const Runner runner_;
+    const IoDispatcher runner_;
 };
 
 }  // namespace
@@ -502,7 +502,7 @@ class RealFile final : public FramingFile {
 // Only the file's owner may set O_NOATIME. For others the failure is ignored.
 void keep_access_time(const Fd& file) { (void)::fcntl(file.get(), F_SETFL, O_NOATIME); }
 
-std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, Runner runner,
+std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, IoDispatcher runner,
                                 std::shared_ptr<Drive> drive) {
     return std::make_unique<RealFile>(std::move(file), std::move(runner), std::move(drive));
 }

@@ -59,7 +59,7 @@ struct OpenFile {
     // Otherwise btrfs can lose checksums in a power failure.
     mutable std::shared_mutex writing_;
     // Taken before `writing_`, so that a stream of writes cannot starve a sync.
-    mutable std::mutex entrance_;
+    mutable std::mutex turnstile_;
 };
 
 // Durable and direct writes of at least this size run on separate threads.
@@ -70,7 +70,7 @@ inline constexpr std::size_t kBulkWriteBytes = 256 * 1024;
 void keep_access_time(const Fd& file);
 
 // `drive` may be null.
-std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, Runner runner,
+std::unique_ptr<File> make_file(std::shared_ptr<OpenFile> file, IoDispatcher runner,
                                 std::shared_ptr<Drive> drive);
 
 }  // namespace hamster::runtime::real

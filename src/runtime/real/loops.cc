@@ -25,8 +25,8 @@
 #include "runtime/real/network.h"
 #include "runtime/real/pool.h"
 #include "runtime/real/socket.h"
-#include "runtime/real/stirred_random.h"
 #include "runtime/real/text_file.h"
+#include "runtime/real/time_mixed_random.h"
 #include "runtime/waiter.h"
 
 namespace hamster::runtime::real {
@@ -39,9 +39,9 @@ constexpr Micros kLongestSleep = std::chrono::hours(24 * 365);
 // A time namespace shifts the monotonic clock within one boot, so its offsets are part of the name.
 std::string read_boot_id() {
     constexpr std::size_t kMaxBytes = 256;
-    const auto id = read_saved_file("/proc/sys/kernel/random/boot_id", kMaxBytes);
+    const auto id = read_raw_file("/proc/sys/kernel/random/boot_id", kMaxBytes);
     if (!id || id->empty()) return {};
-    return *id + read_saved_file("/proc/self/timens_offsets", kMaxBytes).value_or("");
+    return *id + read_raw_file("/proc/self/timens_offsets", kMaxBytes).value_or("");
 }
 
 class RealTimer final : public Timer, public std::enable_shared_from_this<RealTimer> {
@@ -145,7 +145,7 @@ struct Loop {
     asio::io_context context{1};
     WorkGuard guard;
     RealClock clock;
-    StirredRandom random;
+    TimeMixedRandom random;
     std::unique_ptr<Network> network;
     World world;
     std::thread thread;  // none for the control loop

@@ -14,10 +14,10 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/log.h"
-#include "runtime/real/kept_ports.h"
 #include "runtime/real/os.h"
 #include "runtime/real/pem_files.h"
 #include "runtime/real/resolver.h"
+#include "runtime/real/retained_listen_sockets.h"
 #include "runtime/real/socket.h"
 #include "runtime/real/tls.h"
 #include "runtime/real/unix_socket.h"
@@ -99,7 +99,7 @@ class RealListener final : public Listener {
             kept_->give(address_, Fd(state_->acceptor.release(ignored)));
         state_->acceptor.close(ignored);
     }
-    void leave_to(std::shared_ptr<KeptPorts> kept, std::string address) {
+    void leave_to(std::shared_ptr<RetainedListenSockets> kept, std::string address) {
         kept_ = std::move(kept);
         address_ = std::move(address);
     }
@@ -118,7 +118,7 @@ class RealListener final : public Listener {
 
     std::shared_ptr<State> state_;
     std::uint16_t port_;
-    std::shared_ptr<KeptPorts> kept_;  // may be null
+    std::shared_ptr<RetainedListenSockets> kept_;  // may be null
     std::string address_;
 };
 
@@ -146,7 +146,7 @@ Task<Result<std::unique_ptr<Stream>>> RealListener::accept_on(std::shared_ptr<St
         if (error) co_return os_error(error.value(), "accept");
         prepare(socket);
         const bool is_ip = peer.data()->sa_family == AF_INET || peer.data()->sa_family == AF_INET6;
-        if (is_ip) fit_to_peer(socket, unmapped(peer));
+        if (is_ip) tune_for_peer(socket, unmapped(peer));
         auto connection = std::make_shared<Connection>(std::move(socket), on->ticker);
         connection->peer = is_ip ? to_text(unmapped(peer)) : kUnixPeer;
         if (on->new_tls == nullptr) co_return make_plain_stream(std::move(connection));
@@ -209,14 +209,16 @@ class RealNetwork final : public Network {
         : loop_(loop.get_executor()), ticker_(std::make_shared<Ticker>(loop)) {}
 
     Result<std::unique_ptr<Listener>> listen(std::string address, TlsServer* tls) override;
-    void keep_ports_in(std::shared_ptr<KeptPorts> kept) { kept_ = std::move(kept); }
+    void retain_listen_sockets_in(std::shared_ptr<RetainedListenSockets> kept) {
+        kept_ = std::move(kept);
+    }
     Result<void> check_free(const std::string& address) override;
     Task<Result<std::unique_ptr<Stream>>> connect(std::string address, Time deadline) override {
         return connect_plain(loop_, ticker_, std::move(address), deadline);
     }
     Task<Result<std::vector<std::string>>> resolve(std::string host, std::uint16_t port,
                                                    Time deadline) override {
-        return look_up(loop_, std::move(host), port, deadline);
+        return resolve_host(loop_, std::move(host), port, deadline);
     }
     Task<Result<std::unique_ptr<Stream>>> start_tls(std::unique_ptr<Stream> plain, TlsTarget target,
                                                     Time deadline) override;
@@ -253,7 +255,7 @@ class RealNetwork final : public Network {
     std::shared_ptr<const NodeTls> node_tls_;
     SslContextPtr node_context_;
     std::map<std::string, std::vector<std::string>> last_addresses_;  // of nodes with names
-    std::shared_ptr<KeptPorts> kept_;                                 // may be null
+    std::shared_ptr<RetainedListenSockets> kept_;                     // may be null
 };
 
 Result<std::unique_ptr<Listener>> RealNetwork::listen(std::string address, TlsServer* tls) {
@@ -328,7 +330,7 @@ Result<SSL_CTX*> RealNetwork::client_context(const TlsTarget& target) {
                       [](const auto& one) { return !std::get<2>(one.first).empty(); });
     }
     ClientContext& known = client_contexts_[{target.verify, target.ca_path, target.ca_pem}];
-    std::string stamp = target.ca_pem.empty() ? stamp_of_cas(target.ca_path) : "";
+    std::string stamp = target.ca_pem.empty() ? ca_file_stamp(target.ca_path) : "";
     // While the file is away, what it had stays in use.
     if (known.context == nullptr || (!stamp.empty() && known.stamp != stamp)) {
         TRY_ASSIGN(known.context,
@@ -365,7 +367,8 @@ Task<Result<std::vector<std::string>>> RealNetwork::addresses_of_node(std::strin
         co_return std::vector<std::string>{std::move(address)};
     }
     const Time now = steady_now();
-    auto found = co_await look_up(loop_, named->host, named->port, now + (deadline - now) * 2 / 3);
+    auto found =
+        co_await resolve_host(loop_, named->host, named->port, now + (deadline - now) * 2 / 3);
     if (found) {
         if (last_addresses_.size() >= kMostNamesKept) last_addresses_.clear();
         last_addresses_[address] = *found;
@@ -391,7 +394,7 @@ Task<Result<std::unique_ptr<Stream>>> RealNetwork::connect_node(std::string addr
     }
     CO_TRY(connected);
     ErrorCode gone;  // the handshake will say so
-    fit_to_peer((*connected)->socket, (*connected)->socket.remote_endpoint(gone));
+    tune_for_peer((*connected)->socket, (*connected)->socket.remote_endpoint(gone));
     auto stream = co_await secure_connection(std::move(*connected), std::move(ssl), deadline);
     co_return stream;
 }
@@ -401,7 +404,7 @@ Result<std::vector<std::string>> look_up_and_wait(const base::Address& named) {
     asio::io_context loop(1);
     Result<std::vector<std::string>> found;
     asio::co_spawn(
-        loop, look_up(loop.get_executor(), named.host, named.port, steady_now() + kPatience),
+        loop, resolve_host(loop.get_executor(), named.host, named.port, steady_now() + kPatience),
         [&found](const std::exception_ptr& escaped, Result<std::vector<std::string>> result) {
             HAMSTER_ASSERT(escaped == nullptr);
             found = std::move(result);
@@ -452,8 +455,8 @@ Result<void> check_ca_file(const std::string& path) {
     return {};
 }
 
-void keep_ports_in(Network* network, std::shared_ptr<KeptPorts> kept) {
-    dynamic_cast<RealNetwork&>(*network).keep_ports_in(std::move(kept));
+void retain_listen_sockets_in(Network* network, std::shared_ptr<RetainedListenSockets> kept) {
+    dynamic_cast<RealNetwork&>(*network).retain_listen_sockets_in(std::move(kept));
 }
 
 std::unique_ptr<Network> make_network(asio::io_context& loop) {

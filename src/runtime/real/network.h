@@ -12,11 +12,11 @@ namespace hamster::runtime::real {
 
 std::unique_ptr<Network> make_network(asio::io_context& loop);
 
-class KeptPorts;
+class RetainedListenSockets;
 // Makes the listeners of `network` leave their sockets in `kept` when they close, and reuse them
 // from there. `network` must come from make_network(), and its loop must not run yet. Does not
 // apply to listen_nodes().
-void keep_ports_in(Network* network, std::shared_ptr<KeptPorts> kept);
+void retain_listen_sockets_in(Network* network, std::shared_ptr<RetainedListenSockets> kept);
 
 // Converts a configured listen address to ip:port or [ip6]:port. It also accepts :port for all
 // addresses, and a host name of this machine. Fails with kInvalid, or with kUnavailable if the name

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/real/tls_outbox.h"
+#include "runtime/real/tls_write_buffer.h"
 #include "runtime/testing/loops.h"
 
 namespace hamster::runtime::real::node_tls_test {
@@ -72,7 +72,7 @@ TlsPtr node(const std::string& name, const std::string& ca) {
 // One accepted connection, taken through its handshake.
 struct Accepted {
     StreamPtr stream;
-    Result<void> shaken;
+    Result<void> is_handshake_done;
 };
 
 Task<void> accept_one(Listener* listener, Accepted* out, Time deadline) {
@@ -82,7 +82,7 @@ Task<void> accept_one(Listener* listener, Accepted* out, Time deadline) {
     out->stream->set_deadline(deadline);
     EXPECT_TRUE(out->stream->is_tls());
     EXPECT_TRUE(out->stream->peer_certificates().empty());
-    out->shaken = co_await out->stream->handshake();
+    out->is_handshake_done = co_await out->stream->handshake();
 }
 
 // A listener for nodes and what a test needs of it.
@@ -180,7 +180,7 @@ Task<void> meet_as(Scene* scene, TlsPtr client, std::vector<std::string> expecte
         co_await scene->world->network.connect_node(scene->address, client, scene->soon());
     expect_ok(stream);
     co_await gate.close();
-    expect_ok(accepted.shaken);
+    expect_ok(accepted.is_handshake_done);
     EXPECT_TRUE((*stream)->is_tls());
     const std::vector<std::string> servers{scene->tls->certificate, scene->ca};
     EXPECT_EQ((*stream)->peer_certificates(), servers);
@@ -233,10 +233,10 @@ Task<std::uint64_t> count_sends(Scene* scene) {
     const auto pair = co_await connected_pair(scene);
     const std::string body(40'000, 'b');
     std::vector<Bytes> pieces{base::as_bytes("head"), base::as_bytes(body)};
-    const std::uint64_t before = TlsOutbox::sends();
+    const std::uint64_t before = TlsWriteBuffer::sends();
     auto written = co_await pair.first->write(std::move(pieces));
     expect_ok(written);
-    const std::uint64_t sends = TlsOutbox::sends() - before;
+    const std::uint64_t sends = TlsWriteBuffer::sends() - before;
     co_await pair.first->shutdown();
     const std::string got = co_await read_all(pair.second.get());
     EXPECT_TRUE(got == "head" + body);
@@ -244,8 +244,8 @@ Task<std::uint64_t> count_sends(Scene* scene) {
 }
 
 Task<void> send_beside_others(Scene* scene) {
-    std::list<TlsOutbox> others;
-    while (others.size() < TlsOutbox::kMostCollecting) others.emplace_back(nullptr).collect();
+    std::list<TlsWriteBuffer> others;
+    while (others.size() < TlsWriteBuffer::kMostCollecting) others.emplace_back(nullptr).collect();
     const std::uint64_t apart = co_await count_sends(scene);
     EXPECT_EQ(apart, 4U);
     others.pop_back();
@@ -284,8 +284,8 @@ Task<std::string> send_garbage(Scene* scene, std::string bytes, Accepted* accept
     auto written = co_await (*stream)->write(std::move(pieces));
     expect_ok(written);
     co_await gate.close();
-    EXPECT_FALSE(accepted->shaken.has_value());
-    EXPECT_EQ(accepted->shaken.error().code, Code::kClosed);
+    EXPECT_FALSE(accepted->is_handshake_done.has_value());
+    EXPECT_EQ(accepted->is_handshake_done.error().code, Code::kClosed);
     EXPECT_TRUE(accepted->stream->peer_certificates().empty());
     std::string chunk(10, '\0');
     auto nothing = co_await accepted->stream->read_some(into(&chunk));
@@ -330,8 +330,8 @@ Task<void> talk_old(Scene* scene) {
     Accepted accepted;
     const std::string answer = co_await send_garbage(scene, old_hello(), &accepted);
     expect_only_alert(answer);
-    EXPECT_NE(accepted.shaken.error().context.find("protocol"), std::string::npos)
-        << accepted.shaken.error().context;
+    EXPECT_NE(accepted.is_handshake_done.error().context.find("protocol"), std::string::npos)
+        << accepted.is_handshake_done.error().context;
 }
 
 TEST(NodeTls, Tls12IsRefused) { run_scene(talk_old); }
@@ -347,7 +347,7 @@ Task<void> leave_early(Scene* scene) {
     expect_ok(written);
     (*stream)->close();
     co_await gate.close();
-    EXPECT_EQ(accepted.shaken.error().code, Code::kClosed);
+    EXPECT_EQ(accepted.is_handshake_done.error().code, Code::kClosed);
 }
 
 TEST(NodeTls, ClientThatLeavesDuringTheHandshake) { run_scene(leave_early); }
@@ -401,7 +401,7 @@ Task<void> stay_silent(Scene* scene) {
     auto stream = co_await scene->world->network.connect(scene->address, scene->soon());
     expect_ok(stream);
     co_await gate.close();
-    EXPECT_EQ(accepted.shaken.error().code, Code::kTimeout);
+    EXPECT_EQ(accepted.is_handshake_done.error().code, Code::kTimeout);
 }
 
 TEST(NodeTls, DeadlineEndsTheHandshake) { run_scene(stay_silent); }
@@ -414,7 +414,7 @@ Task<void> show_too_much(Scene* scene) {
     auto stream =
         co_await scene->world->network.connect_node(scene->address, client, scene->soon());
     co_await gate.close();
-    EXPECT_EQ(accepted.shaken.error().code, Code::kClosed);
+    EXPECT_EQ(accepted.is_handshake_done.error().code, Code::kClosed);
 }
 
 TEST(NodeTls, LongChainsAreRefused) { run_scene(show_too_much); }

@@ -121,7 +121,8 @@ Result<void> use_key_file(SSL_CTX* context, const std::string& path) {
     return {};
 }
 
-Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path, const std::string& ca_pem) {
+Result<void> load_trusted_cas(SSL_CTX* context, const std::string& ca_path,
+                              const std::string& ca_pem) {
     if (!ca_path.empty() || !ca_pem.empty()) {
         // Who names an intermediate CA means it, as with curl and Vault's own client.
         X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
@@ -142,7 +143,7 @@ Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path, const std::
     return {};
 }
 
-std::string stamp_of_cas(const std::string& ca_path) {
+std::string ca_file_stamp(const std::string& ca_path) {
     const std::string path = ca_path.empty() ? system_bundle() : ca_path;
     struct stat status{};
     if (::stat(path.c_str(), &status) != 0) return {};

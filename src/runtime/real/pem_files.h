@@ -17,8 +17,9 @@ Result<void> use_key_file(SSL_CTX* context, const std::string& path);
 
 // Makes a client trust only the CAs in the file `ca_path` or the text `ca_pem`. If both are empty,
 // it trusts the system's CAs.
-Result<void> trust_cas(SSL_CTX* context, const std::string& ca_path, const std::string& ca_pem);
+Result<void> load_trusted_cas(SSL_CTX* context, const std::string& ca_path,
+                              const std::string& ca_pem);
 // Returns a value that changes when the CA file is replaced.
-std::string stamp_of_cas(const std::string& ca_path);
+std::string ca_file_stamp(const std::string& ca_path);
 
 }  // namespace hamster::runtime::real

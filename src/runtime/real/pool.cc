@@ -47,9 +47,9 @@ void ThreadPool::post_apart(std::move_only_function<void()> work, WorkKind kind)
     }
     auto job = [reads, work = std::move(work)]() mutable {
         if (reads) {
-            set_patient(true);  // the loop keeps its core, and starts more reads meanwhile
+            set_batch_scheduling(true);  // the loop keeps its core, and starts more reads meanwhile
         } else {
-            make_way();
+            lower_thread_priority();
         }
         work();
     };

@@ -94,7 +94,7 @@ TEST(ThreadPool, WorkInTheBackgroundMakesWayAndTakesNoThreadOfTheOthers) {
         },
         WorkKind::kWaits);
     done.wait();
-    EXPECT_EQ(of_scan, std::min(niceness() + kNicer, 19));
+    EXPECT_EQ(of_scan, std::min(niceness() + kNiceIncrement, 19));
     EXPECT_EQ(of_request, niceness());
 }
 

@@ -30,20 +30,20 @@ struct Scheduling {
 
 }  // namespace
 
-bool& has_made_way() {
+bool& has_low_priority() {
     thread_local bool value = false;
     return value;
 }
 
-void set_patient(bool is_patient) {
-    if (::sched_getscheduler(0) != (is_patient ? SCHED_OTHER : SCHED_BATCH)) return;
+void set_batch_scheduling(bool is_batch) {
+    if (::sched_getscheduler(0) != (is_batch ? SCHED_OTHER : SCHED_BATCH)) return;
     const sched_param none{};
-    (void)::sched_setscheduler(0, is_patient ? SCHED_BATCH : SCHED_OTHER, &none);  // only a hint
+    (void)::sched_setscheduler(0, is_batch ? SCHED_BATCH : SCHED_OTHER, &none);  // only a hint
 }
 
-void make_way() {
-    if (std::exchange(has_made_way(), true)) return;
-    [[maybe_unused]] const int niceness = ::nice(kNicer);  // of this thread only
+void lower_thread_priority() {
+    if (std::exchange(has_low_priority(), true)) return;
+    [[maybe_unused]] const int niceness = ::nice(kNiceIncrement);  // of this thread only
     Scheduling scheduling{.niceness = ::getpriority(PRIO_PROCESS, 0), .slice_ns = kLongSliceNs};
     (void)::syscall(SYS_sched_setattr, 0, &scheduling, 0);  // if refused, it is nice at least
 }

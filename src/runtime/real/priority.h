@@ -5,17 +5,17 @@
 
 namespace hamster::runtime::real {
 
-// What make_way() adds to a thread's nice value. The thread then has a third of the normal
-// scheduling weight; with less, it would starve on a busy node.
-inline constexpr int kNicer = 5;
+// What lower_thread_priority() adds to a thread's nice value. The thread then has a third of the
+// normal scheduling weight; with less, it would starve on a busy node.
+inline constexpr int kNiceIncrement = 5;
 
 // Permanently lowers the priority of the calling thread. A second call does nothing.
-void make_way();
-// A thread-local flag that make_way() sets. A new thread inherits the priority of its creator, but
-// not this flag.
-bool& has_made_way();
+void lower_thread_priority();
+// A thread-local flag that lower_thread_priority() sets. A new thread inherits the priority of its
+// creator, but not this flag.
+bool& has_low_priority();
 // Switches the calling thread to SCHED_BATCH, or back. Such a thread gets its full share of the
 // CPU, but does not preempt another thread when it wakes up. New threads inherit the policy.
-void set_patient(bool is_patient);
+void set_batch_scheduling(bool is_batch);
 
 }  // namespace hamster::runtime::real

@@ -106,8 +106,8 @@ class Lookup {
 
 }  // namespace
 
-Task<Result<std::vector<std::string>>> look_up(LoopExecutor loop, std::string host,
-                                               std::uint16_t port, Time deadline) {
+Task<Result<std::vector<std::string>>> resolve_host(LoopExecutor loop, std::string host,
+                                                    std::uint16_t port, Time deadline) {
     using Addresses = std::vector<std::string>;
     ErrorCode not_address;
     const auto address = asio::ip::make_address(host, not_address);

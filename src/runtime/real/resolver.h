@@ -12,7 +12,7 @@ namespace hamster::runtime::real {
 
 // Implements Network::resolve(). It waits on the event loop, so an unresponsive name server does
 // not occupy a pool thread that a write needs.
-Task<Result<std::vector<std::string>>> look_up(LoopExecutor loop, std::string host,
-                                               std::uint16_t port, Time deadline);
+Task<Result<std::vector<std::string>>> resolve_host(LoopExecutor loop, std::string host,
+                                                    std::uint16_t port, Time deadline);
 
 }  // namespace hamster::runtime::real

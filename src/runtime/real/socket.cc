@@ -39,7 +39,7 @@ void prepare(Socket& socket) {
 
 // Inside of one machine nothing is congested. BBR, where it is the default, would still space the
 // packets out with timers, for a fifth of the processor time. Reno is always allowed.
-void fit_to_peer(Socket& socket, const tcp::endpoint& peer) {
+void tune_for_peer(Socket& socket, const tcp::endpoint& peer) {
     constexpr std::string_view kUnpaced = "reno";
     if (!peer.address().is_loopback()) return;
     (void)::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_CONGESTION, kUnpaced.data(),

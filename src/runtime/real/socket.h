@@ -107,7 +107,7 @@ std::string to_text(const tcp::endpoint& endpoint);
 void prepare(Socket& socket);
 // Tunes a TCP connection for its peer: within one machine it selects Reno congestion control, which
 // costs less CPU than BBR.
-void fit_to_peer(Socket& socket, const tcp::endpoint& peer);
+void tune_for_peer(Socket& socket, const tcp::endpoint& peer);
 
 // A stream of this machine's network, with TLS or without.
 class SocketStream : public Stream {

@@ -25,7 +25,7 @@ std::unexpected<Error> oversized_file(const std::string& path, std::size_t max_b
 
 }  // namespace
 
-Result<std::string> read_saved_file(const std::string& path, std::size_t max_bytes) {
+Result<std::string> read_raw_file(const std::string& path, std::size_t max_bytes) {
     const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     struct stat status{};
     if (!file || ::fstat(file.get(), &status) != 0) return unreadable_file(path);
@@ -48,10 +48,10 @@ Result<std::string> read_saved_file(const std::string& path, std::size_t max_byt
 
 Result<std::string> read_text_file(const std::string& path, std::size_t max_bytes) {
     constexpr std::size_t kMostPerByte = 4;  // CR LF in UTF-16
-    auto saved = read_saved_file(path, (max_bytes + 1) * kMostPerByte);
+    auto saved = read_raw_file(path, (max_bytes + 1) * kMostPerByte);
     if (!saved && saved.error().code == Code::kTooLarge) return oversized_file(path, max_bytes);
     if (!saved) return saved;
-    auto text = base::plain_text(*saved);
+    auto text = base::normalize_text(*saved);
     ::explicit_bzero(saved->data(), saved->size());
     if (!text) return fail(std::move(text).error(), path);
     if (text->size() > max_bytes) return oversized_file(path, max_bytes);

@@ -11,10 +11,10 @@
 namespace hamster::runtime::real {
 
 // Returns the bytes unchanged. Leaves no copy of them in freed memory, because they may be secret.
-Result<std::string> read_saved_file(const std::string& path, std::size_t max_bytes);
+Result<std::string> read_raw_file(const std::string& path, std::size_t max_bytes);
 
-// Returns the content as normalized by base::plain_text(). `max_bytes` applies to the normalized
-// text.
+// Returns the content as normalized by base::normalize_text(). `max_bytes` applies to the
+// normalized text.
 Result<std::string> read_text_file(const std::string& path, std::size_t max_bytes);
 
 }  // namespace hamster::runtime::real

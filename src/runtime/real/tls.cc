@@ -12,7 +12,7 @@
 
 #include "base/assert.h"
 #include "runtime/real/os.h"
-#include "runtime/real/tls_outbox.h"
+#include "runtime/real/tls_write_buffer.h"
 
 namespace hamster::runtime::real {
 
@@ -28,7 +28,7 @@ struct TlsConnection {
     TlsConnection& operator=(const TlsConnection&) = delete;
 
     ConnectionPtr connection;
-    TlsOutbox outbox;
+    TlsWriteBuffer outbox;
     SslPtr ssl;
     bool failed = false;       // OpenSSL forbids further calls after a fatal error
     std::string failure = {};  // one that no caller has been told yet
@@ -194,7 +194,8 @@ Task<Result<void>> write_piece(TlsPtr on, Bytes piece) {
 Bytes take_piece(TlsConnection& on, std::span<Bytes>& pieces) {
     if (pieces.front().size() >= kTlsRecord || pieces.size() == 1) {
         Bytes& rest = pieces.front();
-        const Bytes part = rest.first(std::min(rest.size(), TlsOutbox::kPlainBytes - kTlsRecord));
+        const Bytes part =
+            rest.first(std::min(rest.size(), TlsWriteBuffer::kPlainBytes - kTlsRecord));
         rest = rest.subspan(part.size());
         if (rest.empty()) pieces = pieces.subspan(1);
         return part;
@@ -210,7 +211,7 @@ Bytes take_piece(TlsConnection& on, std::span<Bytes>& pieces) {
 
 // A handshake waits for answers to its records, so these are never collected.
 Task<Result<void>> write_tls(TlsPtr on, std::vector<Bytes> pieces) {
-    TlsOutbox& outbox = on->outbox;
+    TlsWriteBuffer& outbox = on->outbox;
     std::size_t total = 0;
     for (const Bytes piece : pieces) total += piece.size();
     if (total > kTlsRecord && SSL_is_init_finished(on->ssl.get()) != 0) outbox.collect();
@@ -218,7 +219,7 @@ Task<Result<void>> write_tls(TlsPtr on, std::vector<Bytes> pieces) {
     std::size_t collected = 0;
     for (std::span<Bytes> rest = pieces; !rest.empty() && written;) {
         const Bytes piece = take_piece(*on, rest);
-        if (collected + piece.size() > TlsOutbox::kPlainBytes) {
+        if (collected + piece.size() > TlsWriteBuffer::kPlainBytes) {
             written = co_await outbox.send();
             collected = 0;
         }

@@ -1,5 +1,5 @@
 // TLS streams over non-blocking sockets, with OpenSSL. OpenSSL reads from the descriptor itself and
-// writes through a `TlsOutbox`; the event loop only waits for readiness. The handshake happens
+// writes through a `TlsWriteBuffer`; the event loop only waits for readiness. The handshake happens
 // inside the first read or write, or in handshake().
 //
 // The contexts are created in tls_context.cc (for serving clients and for calling other servers)

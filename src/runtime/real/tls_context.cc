@@ -119,7 +119,7 @@ Result<SslContextPtr> make_client_context(bool verify, const std::string& ca_pat
     TRY_ASSIGN(SslContextPtr context, make_tls_context(TLS_client_method()));
     if (!verify) return context;
     SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
-    TRY(trust_cas(context.get(), ca_path, ca_pem));
+    TRY(load_trusted_cas(context.get(), ca_path, ca_pem));
     return context;
 }
 

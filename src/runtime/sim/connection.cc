@@ -144,7 +144,7 @@ Task<Result<void>> shake_hands(NetworkState* net, ConnectionPtr on, std::size_t 
         if (auto error = obstacle(*net, *on, side)) co_return std::unexpected(*error);
         const End& self = on->ends[side];
         const Pipe& in = on->pipes[side];
-        if (self.tls == nullptr || self.shaken) co_return Result<void>();
+        if (self.tls == nullptr || self.is_handshake_done) co_return Result<void>();
         const Time until = horizon(*net, *on, side);
         if (in.hello.has_value() && *in.hello <= until) break;
         if (in.end.has_value() && *in.end <= until) {
@@ -153,14 +153,14 @@ Task<Result<void>> shake_hands(NetworkState* net, ConnectionPtr on, std::size_t 
         co_await on->ends[side].waiters.wait();
     }
     say_hello(*net, on, side);
-    on->ends[side].shaken = true;
+    on->ends[side].is_handshake_done = true;
     co_return Result<void>();
 }
 
 Task<Result<std::size_t>> read_from(NetworkState* net, ConnectionPtr on, std::size_t side,
                                     MutableBytes out) {
     draw_resets(*net, on, side, 1 - side);
-    if (on->ends[side].tls != nullptr && !on->ends[side].shaken) {
+    if (on->ends[side].tls != nullptr && !on->ends[side].is_handshake_done) {
         CO_TRY(co_await shake_hands(net, on, side));
     }
     for (;;) {
@@ -195,7 +195,7 @@ bool knows_of_close(const NetworkState& net, const Connection& on, std::size_t s
 Task<Result<void>> write_to(NetworkState* net, ConnectionPtr on, std::size_t side,
                             std::vector<Bytes> pieces) {
     draw_resets(*net, on, side, side);
-    if (on->ends[side].tls != nullptr && !on->ends[side].shaken) {
+    if (on->ends[side].tls != nullptr && !on->ends[side].is_handshake_done) {
         CO_TRY(co_await shake_hands(net, on, side));
     }
     for (const Bytes whole : pieces) {
@@ -274,7 +274,7 @@ class SimStream final : public Stream {
     Task<Result<void>> handshake() override { return shake_hands(net_.get(), connection_, side_); }
     std::vector<std::string> peer_certificates() const override {
         std::vector<std::string> shown;
-        if (!connection_->ends[side_].shaken) return shown;
+        if (!connection_->ends[side_].is_handshake_done) return shown;
         const NodeTls& peer = *connection_->ends[1 - side_].tls;
         if (peer.certificate.empty()) return shown;
         shown.push_back(peer.certificate);
@@ -331,9 +331,9 @@ void release_held(NetworkState& net, const ConnectionPtr& on, std::size_t side, 
 Task<Result<void>> begin_handshake(NetworkState* net, ConnectionPtr on, Time deadline) {
     set_deadline_of(net, on, 0, deadline);
     say_hello(*net, on, 0);
-    auto shaken = co_await shake_hands(net, on, 0);
-    if (shaken) set_deadline_of(net, on, 0, Time::never());
-    co_return shaken;
+    auto is_handshake_done = co_await shake_hands(net, on, 0);
+    if (is_handshake_done) set_deadline_of(net, on, 0, Time::never());
+    co_return is_handshake_done;
 }
 
 }  // namespace hamster::runtime::sim

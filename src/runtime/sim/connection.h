@@ -43,7 +43,7 @@ struct End {
     Time closed_at{};
     bool reset = false;
     std::shared_ptr<const NodeTls> tls;  // the credentials that it presents; null without TLS
-    bool shaken = false;                 // its handshake is done
+    bool is_handshake_done = false;      // its handshake is done
     Time deadline = Time::never();
     Time alarm = Time::never();  // the earliest pending timer for the deadline
     WaiterList waiters;          // its reader and its writer; both check again when woken

@@ -24,7 +24,10 @@ std::unexpected<Error> device_error(DiskState& disk, const char* what) {
 // its caller does not belong to the machine.
 struct Handle {
     Handle(std::shared_ptr<DiskState> on, NodePtr of, bool may_write)
-        : disk(std::move(on)), node(std::move(of)), epoch(disk->epoch()), writable(may_write) {
+        : disk(std::move(on)),
+          node(std::move(of)),
+          incarnation(disk->incarnation()),
+          writable(may_write) {
         disk->opened(*node);
     }
     Handle(const Handle&) = delete;
@@ -32,11 +35,11 @@ struct Handle {
     ~Handle() {
         if (alive()) disk->closed(*node);
     }
-    [[nodiscard]] bool alive() const { return disk->epoch() == epoch; }
+    [[nodiscard]] bool alive() const { return disk->incarnation() == incarnation; }
 
     std::shared_ptr<DiskState> disk;
     NodePtr node;
-    std::uint64_t epoch;
+    std::uint64_t incarnation;
     bool writable;
 };
 using HandlePtr = std::shared_ptr<Handle>;
@@ -304,14 +307,14 @@ using Tree = std::shared_ptr<DiskState>;
 // The three kinds of change of the tree, each with its two boundaries.
 template <class Change>
 Task<Result<void>> change_tree(Tree disk, const char* what, Change change) {
-    const std::uint64_t epoch = disk->epoch();
+    const std::uint64_t incarnation = disk->incarnation();
     if (disk->boundary()) co_await disk->halted().wait();
-    if (disk->epoch() != epoch) co_return halted();
+    if (disk->incarnation() != incarnation) co_return halted();
     Result<void> changed = change(*disk);
     disk->trace(what, changed.has_value() ? 1 : 0, 0);
     co_await disk->sleep(disk->delay(5, 50));
-    if (disk->epoch() == epoch && disk->boundary()) co_await disk->halted().wait();
-    if (disk->epoch() != epoch) co_return halted();
+    if (disk->incarnation() == incarnation && disk->boundary()) co_await disk->halted().wait();
+    if (disk->incarnation() != incarnation) co_return halted();
     co_return changed;
 }
 
@@ -330,7 +333,7 @@ Result<void> make_dirs(DiskState& disk, const std::string& path) {
 }
 
 Task<Result<std::unique_ptr<File>>> open_file(Tree disk, std::string path, Disk::Mode mode) {
-    const std::uint64_t epoch = disk->epoch();
+    const std::uint64_t incarnation = disk->incarnation();
     auto found = disk->find_or_null(path);
     CO_TRY_ASSIGN(NodePtr node, std::move(found));
     if (node == nullptr) {
@@ -347,7 +350,7 @@ Task<Result<std::unique_ptr<File>>> open_file(Tree disk, std::string path, Disk:
     } else {
         co_await disk->sleep(disk->delay(2, 30));
     }
-    if (disk->epoch() != epoch) co_return halted();
+    if (disk->incarnation() != incarnation) co_return halted();
     CO_TRY_ASSIGN(node, disk->find(path));
     if (node->is_directory) co_return fail(Code::kInvalid, path + " is a directory");
     if (disk->open_files() >= disk->faults().max_open_files) {
@@ -358,14 +361,14 @@ Task<Result<std::unique_ptr<File>>> open_file(Tree disk, std::string path, Disk:
 }
 
 Task<Result<void>> sync_tree(Tree disk, std::string path) {
-    const std::uint64_t epoch = disk->epoch();
+    const std::uint64_t incarnation = disk->incarnation();
     if (disk->boundary()) co_await disk->halted().wait();
-    if (disk->epoch() != epoch) co_return halted();
+    if (disk->incarnation() != incarnation) co_return halted();
     CO_TRY_ASSIGN(const NodePtr node, disk->find(path));
     const std::uint64_t mark = disk->sync_mark();
     co_await disk->sleep(disk->delay(50, 1000));
-    if (disk->epoch() == epoch && disk->boundary()) co_await disk->halted().wait();
-    if (disk->epoch() != epoch) co_return halted();
+    if (disk->incarnation() == incarnation && disk->boundary()) co_await disk->halted().wait();
+    if (disk->incarnation() != incarnation) co_return halted();
     const bool failed = disk->draw(disk->faults().sync_eio_ppm);
     disk->trace("sync_dir", mark, failed ? 1 : 0);
     if (failed) {
@@ -374,7 +377,7 @@ Task<Result<void>> sync_tree(Tree disk, std::string path) {
     }
     disk->finish_sync(node, mark);
     if (disk->boundary()) co_await disk->halted().wait();
-    if (disk->epoch() != epoch) co_return halted();
+    if (disk->incarnation() != incarnation) co_return halted();
     co_return Result<void>();
 }
 

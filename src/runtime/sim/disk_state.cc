@@ -218,7 +218,7 @@ void DiskState::recount(Node& node) {
 }
 
 void DiskState::crash() {
-    ++epoch_;
+    ++incarnation_;
     open_files_ = 0;
     for (const auto& change : changes_) {
         if (random().below(2) == 0) continue;

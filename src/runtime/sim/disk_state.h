@@ -94,7 +94,7 @@ class DiskState {
     [[nodiscard]] std::size_t most_open() const { return most_open_; }
     void crash();
     // Changes with each crash, which invalidates the handles that were opened before it.
-    [[nodiscard]] std::uint64_t epoch() const { return epoch_; }
+    [[nodiscard]] std::uint64_t incarnation() const { return incarnation_; }
 
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
     void set_faults(const DiskFaults& faults) { faults_ = faults; }
@@ -162,7 +162,7 @@ class DiskState {
     std::uint64_t boundaries_ = 0;
     std::uint64_t crash_after_ = 0;  // 0: not armed
     bool crash_due_ = false;
-    std::uint64_t epoch_ = 0;
+    std::uint64_t incarnation_ = 0;
     WaiterList halted_;
 };
 

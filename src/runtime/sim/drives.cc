@@ -105,7 +105,7 @@ class SimDrive final : public Drive, public Disk, public std::enable_shared_from
     template <class T>
     using Outcome = std::shared_ptr<std::optional<Result<T>>>;
 
-    [[nodiscard]] bool is_alive() const { return volume_->disk->epoch() == epoch_; }
+    [[nodiscard]] bool is_alive() const { return volume_->disk->incarnation() == incarnation_; }
     [[nodiscard]] std::string at(const std::string& name) const {
         return inside_.empty() || name.empty() ? inside_ + name : inside_ + "/" + name;
     }
@@ -154,7 +154,7 @@ class SimDrive final : public Drive, public Disk, public std::enable_shared_from
     const std::string inside_;  // its directory on the volume
     const Device device_ = volume_->device;
     const std::unique_ptr<Disk> inner_ = make_disk(volume_->disk);
-    const std::uint64_t epoch_ = volume_->disk->epoch();
+    const std::uint64_t incarnation_ = volume_->disk->incarnation();
     const std::uint64_t errors_before_ = inner_->errors();
     std::uint64_t refused_ = 0;
     std::optional<Micros> limit_;

@@ -22,17 +22,17 @@ const std::shared_ptr<const NodeTls> kNewcomer = std::make_shared<const NodeTls>
 void expect_meeting(const std::shared_ptr<const NodeTls>& client, const Certificates& shown) {
     FaultScene scene;
     Outcome connected;
-    Outcome shaken;
+    Outcome is_handshake_done;
     scene.listen(node("server"));
     scene.connect(&connected, scene.sim.now() + seconds(5), client);
     scene.settle();
     ASSERT_NE(scene.a->stream, nullptr);
     EXPECT_FALSE(connected.done);  // the server has not looked at it yet
     EXPECT_TRUE(scene.a->stream->peer_certificates().empty());
-    scene.a->start(shake(scene.a.get(), &shaken));
+    scene.a->start(shake(scene.a.get(), &is_handshake_done));
     scene.settle();
     ASSERT_TRUE(connected.done && !connected.failed);
-    EXPECT_TRUE(shaken.done && !shaken.failed);
+    EXPECT_TRUE(is_handshake_done.done && !is_handshake_done.failed);
     EXPECT_TRUE(scene.a->stream->is_tls());
     EXPECT_TRUE(scene.b->stream->is_tls());
     EXPECT_EQ(scene.a->stream->peer_certificates(), shown);
@@ -62,8 +62,8 @@ TEST(SimNodes, AListenerShowsAnotherCertificateFromNowOn) {
     ASSERT_TRUE(scene.a->listener->show(node("renewed")));
     scene.connect(&connected, scene.sim.now() + seconds(5), node("client"));
     scene.settle();
-    Outcome shaken;
-    scene.a->start(shake(scene.a.get(), &shaken));
+    Outcome is_handshake_done;
+    scene.a->start(shake(scene.a.get(), &is_handshake_done));
     scene.settle();
     ASSERT_TRUE(connected.done && !connected.failed);
     EXPECT_EQ(scene.b->stream->peer_certificates(), (Certificates{"renewed", "ca"}));
@@ -85,10 +85,10 @@ TEST(SimNodes, FirstReadOfTheServerShakesHands) {
 TEST(SimNodes, PlainStreamsShowNothing) {
     FaultScene scene;
     scene.meet();
-    Outcome shaken;
-    scene.a->start(shake(scene.a.get(), &shaken));
+    Outcome is_handshake_done;
+    scene.a->start(shake(scene.a.get(), &is_handshake_done));
     scene.settle();
-    EXPECT_TRUE(shaken.done && !shaken.failed);
+    EXPECT_TRUE(is_handshake_done.done && !is_handshake_done.failed);
     EXPECT_FALSE(scene.a->stream->is_tls());
     EXPECT_TRUE(scene.a->stream->peer_certificates().empty());
 }
@@ -102,12 +102,12 @@ void expect_unlike(const std::shared_ptr<const NodeTls>& server,
     scene.settle();
     EXPECT_EQ(connected.failed, Code::kClosed);
     ASSERT_NE(scene.a->stream, nullptr);
-    Outcome shaken;
+    Outcome is_handshake_done;
     Outcome read;
-    scene.a->start(shake(scene.a.get(), &shaken));
+    scene.a->start(shake(scene.a.get(), &is_handshake_done));
     scene.a->start(read_into(scene.a.get(), &read));
     scene.settle();
-    EXPECT_EQ(shaken.failed, Code::kClosed);
+    EXPECT_EQ(is_handshake_done.failed, Code::kClosed);
     EXPECT_EQ(read.failed, Code::kClosed);
 }
 
@@ -142,15 +142,15 @@ TEST(SimNodes, HandshakesEndAtTheirDeadlineOrWithThePeer) {
 TEST(SimNodes, HandshakesWaitForCutsAndPauses) {
     FaultScene scene;
     Outcome connected;
-    Outcome shaken;
+    Outcome is_handshake_done;
     scene.listen(node("server"));
     scene.connect(&connected, Time::never(), node("client"));
     scene.settle();
     const LinkFaults cut{.cut = true, .extra_latency = Micros(0), .reset_ppm = 0};
     scene.sim.set_link("a", "b", cut);
-    scene.a->start(shake(scene.a.get(), &shaken));
+    scene.a->start(shake(scene.a.get(), &is_handshake_done));
     scene.settle();
-    EXPECT_TRUE(shaken.done && !shaken.failed);
+    EXPECT_TRUE(is_handshake_done.done && !is_handshake_done.failed);
     EXPECT_FALSE(connected.done);
     scene.sim.heal_links();
     scene.settle();

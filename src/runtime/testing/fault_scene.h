@@ -98,10 +98,10 @@ inline Task<void> write_from(Process* on, std::string content, Outcome* out) {
 inline Task<void> shut_down(Process* on) { co_await on->stream->shutdown(); }
 
 inline Task<void> shake(Process* on, Outcome* out) {
-    auto shaken = co_await on->stream->handshake();
+    auto is_handshake_done = co_await on->stream->handshake();
     out->done = true;
     out->at = on->world->clock.now();
-    if (!shaken) out->failed = shaken.error().code;
+    if (!is_handshake_done) out->failed = is_handshake_done.error().code;
 }
 
 struct FaultScene {

@@ -25,7 +25,7 @@ class StuckDrive {
             }
         };
         stick_all();
-        bool& is_low = has_made_way();  // such callers have threads of their own
+        bool& is_low = has_low_priority();  // such callers have threads of their own
         is_low = !is_low;
         stick_all();
         is_low = !is_low;

@@ -3,8 +3,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "base/assert.h"
-#include "base/credentials_text.h"
 #include "base/encoding.h"
+#include "base/redact_credentials.h"
 #include "s3/auth/rights.h"
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
@@ -50,7 +50,7 @@ void add_copy_source(const VerifiedRequest& request, boost::json::object* detail
     const auto source = ops::parse_copy_source(request.header("x-amz-copy-source").value_or(""));
     if (!source) return;
     (*details)["source_bucket"] = source->bucket;
-    (*details)["source_key"] = base::without_credentials(source->key);
+    (*details)["source_key"] = base::redact_credentials(source->key);
     if (source->version) (*details)["source_version_id"] = source->version_id;
 }
 
@@ -76,8 +76,8 @@ std::string details_text(const boost::json::object& details, std::size_t most) {
     return text;
 }
 
-proto::Caller stranger_at(const RequestHead& head, std::string_view request_id,
-                          const Settings& settings) {
+proto::Caller unauthenticated_caller(const RequestHead& head, std::string_view request_id,
+                                     const Settings& settings) {
     proto::Caller caller;
     caller.set_cause(proto::CAUSE_REQUEST);
     const std::string_view forwarded = forwarded_client(head, settings.proxies);
@@ -87,9 +87,9 @@ proto::Caller stranger_at(const RequestHead& head, std::string_view request_id,
     return caller;
 }
 
-proto::Caller caller_of(std::string_view operation, const Changer& by, const Settings& settings,
-                        const boost::json::object& details) {
-    proto::Caller caller = stranger_at(by.head, by.request_id, settings);
+proto::Caller caller_of(std::string_view operation, const RequestSender& by,
+                        const Settings& settings, const boost::json::object& details) {
+    proto::Caller caller = unauthenticated_caller(by.head, by.request_id, settings);
     caller.mutable_operation()->assign(operation);
     caller.mutable_via()->assign(by.via);
     caller.set_user(by.identity.name);
@@ -111,7 +111,7 @@ proto::Caller caller_of(const Context& context, const VerifiedRequest& request,
                         const boost::json::object& more) {
     const Operation& operation = request.operation();
     boost::json::object details = more;
-    if (request.signing().is_link()) details["presigned"] = true;
+    if (request.signing().is_presigned_or_form()) details["presigned"] = true;
     if (operation.route.variant == Variant::kCopySource) add_copy_source(request, &details);
     if (const std::string* const document = request.document()) {
         for (const auto& one : headers_of_change(request.head())) details[one.key()] = one.value();
@@ -120,7 +120,8 @@ proto::Caller caller_of(const Context& context, const VerifiedRequest& request,
             details["document"] = *document;
         }
     }
-    const Changer by{request.head(), request.identity(), request.request_id(), context.via("s3")};
+    const RequestSender by{request.head(), request.identity(), request.request_id(),
+                           context.via("s3")};
     return caller_of(operation.name, by, *context.settings, details);
 }
 

@@ -16,7 +16,7 @@
 namespace hamster::s3 {
 
 // The sender of a request whose signature has been checked.
-struct Changer {
+struct RequestSender {
     const RequestHead& head;
     const Identity& identity;
     std::string_view request_id;
@@ -30,11 +30,11 @@ std::string details_text(const boost::json::object& details,
                          std::size_t most = meta::kMaxRecordTextBytes);
 
 // Returns the caller of an unauthenticated request. It names no user.
-proto::Caller stranger_at(const RequestHead& head, std::string_view request_id,
-                          const Settings& settings);
+proto::Caller unauthenticated_caller(const RequestHead& head, std::string_view request_id,
+                                     const Settings& settings);
 // `details` must hold no secret. The person behind a role is added to them.
-proto::Caller caller_of(std::string_view operation, const Changer& by, const Settings& settings,
-                        const boost::json::object& details = {});
+proto::Caller caller_of(std::string_view operation, const RequestSender& by,
+                        const Settings& settings, const boost::json::object& details = {});
 // A plain write of an object has no details, unless `more` has some.
 proto::Caller caller_of(const Context& context, const VerifiedRequest& request,
                         const boost::json::object& more = {});

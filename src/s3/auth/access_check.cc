@@ -16,7 +16,7 @@ void AccessCheck::ask(std::string_view permission, std::string_view resource) {
               .key_policies = who_->of_key.all(),
               .resource_policy = skips_bucket_policy ? nullptr : rules_.policy,
               .drops_first_slash = rules_.drops_first_slash};
-    decision_ = access::judge(asked_);
+    decision_ = access::evaluate(asked_);
 }
 
 bool AccessCheck::denies(std::string_view permission, std::string_view resource) {
@@ -29,7 +29,7 @@ bool AccessCheck::allows(std::string_view permission, std::string_view resource)
     const bool is_reserved = needs_identity_policy(permission);
     if (is_reserved && decision_.allowed) {
         asked_.resource_policy = nullptr;
-        decision_ = access::judge(asked_);
+        decision_ = access::evaluate(asked_);
     }
     if (decision_.by != access::Decision::By::kNobody) return decision_.allowed;
     const bool is_granted =
@@ -38,9 +38,9 @@ bool AccessCheck::allows(std::string_view permission, std::string_view resource)
          (rules_.is_owner || (rules_.acls != nullptr && rules_.acls->allow(permission))));
     if (!is_granted) return false;
     // Ownership or an ACL counts like an identity policy, so a session policy can still narrow it.
-    static const access::Attached granted{&allow_all(), "ownbuckets"};
+    static const access::AttachedPolicy granted{&allow_all(), "ownbuckets"};
     asked_.identity_policies = {&granted, 1};
-    decision_ = access::judge(asked_);
+    decision_ = access::evaluate(asked_);
     return decision_.allowed;
 }
 

@@ -35,7 +35,7 @@ class AccessCheck {
         bool is_owner = false;
         bool drops_first_slash = false;
     };
-    AccessCheck(const Rights* who, const access::Facts* facts, Rules rules)
+    AccessCheck(const Rights* who, const access::RequestContext* facts, Rules rules)
         : who_(who), facts_(facts), rules_(rules) {}
 
     // Both strings must stay valid for as long as reason() may be called.
@@ -45,15 +45,15 @@ class AccessCheck {
     // Explains the last decision in a sentence.
     [[nodiscard]] std::string reason() const { return access::explain(asked_, decision_); }
     [[nodiscard]] const access::Decision& decision() const { return decision_; }
-    [[nodiscard]] const access::Question& asked() const { return asked_; }
+    [[nodiscard]] const access::EvaluationRequest& asked() const { return asked_; }
 
   private:
     void ask(std::string_view permission, std::string_view resource);
 
     const Rights* who_;
-    const access::Facts* facts_;
+    const access::RequestContext* facts_;
     Rules rules_;
-    access::Question asked_;
+    access::EvaluationRequest asked_;
     access::Decision decision_;
 };
 

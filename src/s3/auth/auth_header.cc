@@ -4,9 +4,9 @@
 #include <array>
 #include <optional>
 
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::s3 {
 
@@ -64,7 +64,7 @@ bool is_amz_date(std::string_view text) {
     return ms && base::amz_date(*ms) == text;
 }
 
-bool parse_credential(std::string_view text, Claim& claim) {
+bool parse_credential(std::string_view text, ParsedSignature& claim) {
     const auto terminator = cut_last(text);
     const auto service = cut_last(text);
     const auto region = cut_last(text);
@@ -80,7 +80,7 @@ bool parse_credential(std::string_view text, Claim& claim) {
     return true;
 }
 
-S3Result<Claim> parse_authorization(std::string_view value) {
+S3Result<ParsedSignature> parse_authorization(std::string_view value) {
     const std::size_t space = value.find(' ');
     if (value.substr(0, space) != kAlgorithm) {
         if (value.starts_with("AWS4-")) {
@@ -112,7 +112,7 @@ S3Result<Claim> parse_authorization(std::string_view value) {
         if (comma == std::string_view::npos) break;
         rest.remove_prefix(comma + 1);
     }
-    Claim claim;
+    ParsedSignature claim;
     if (!credential || !parse_credential(*credential, claim)) {
         return malformed(
             "The authorization header is malformed; the Credential is mal-formed; "
@@ -149,7 +149,7 @@ bool is_amz_param(std::string_view name) {
     return base::lower_case(name.substr(0, kPrefix.size())) == kPrefix;
 }
 
-S3Result<Claim> parse_presigned(const RequestHead& head) {
+S3Result<ParsedSignature> parse_presigned(const RequestHead& head) {
     std::size_t seen = 0;
     for (const QueryParam& p : head.query) seen += is_signature_param(p.name) ? 1 : 0;
     const auto algorithm = head.param("X-Amz-Algorithm");
@@ -167,7 +167,7 @@ S3Result<Claim> parse_presigned(const RequestHead& head) {
     if (*algorithm != kAlgorithm) {
         return bad_query("X-Amz-Algorithm only supports \"AWS4-HMAC-SHA256\"");
     }
-    Claim claim;
+    ParsedSignature claim;
     claim.presigned = true;
     if (!parse_credential(*credential, claim)) {
         return bad_query(

@@ -15,7 +15,7 @@
 namespace hamster::s3 {
 
 // The unverified fields of one signature. Its string views point into the parsed text.
-struct Claim {
+struct ParsedSignature {
     std::string_view access_key_id;
     Scope scope;
     std::vector<std::string_view> signed_headers;  // sorted, unique, lower case
@@ -31,12 +31,12 @@ bool is_amz_date(std::string_view text);
 
 // Parses access-key/yyyymmdd/region/service/aws4_request. Returns false if it is malformed; the
 // caller chooses the error code.
-bool parse_credential(std::string_view text, Claim& claim);
+bool parse_credential(std::string_view text, ParsedSignature& claim);
 
 // InvalidRequest for other algorithms, AuthorizationHeaderMalformed for a broken V4.
-S3Result<Claim> parse_authorization(std::string_view value);
+S3Result<ParsedSignature> parse_authorization(std::string_view value);
 // Fails with AuthorizationQueryParametersError.
-S3Result<Claim> parse_presigned(const RequestHead& head);
+S3Result<ParsedSignature> parse_presigned(const RequestHead& head);
 
 // True when the query carries any SigV4 parameter.
 bool is_presigned(const RequestHead& head);

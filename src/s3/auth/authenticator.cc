@@ -45,7 +45,7 @@ std::string mark_of_session(const Credential& key) {
 // Rejects a presigned URL or form that was signed before its key or user was disabled. One from a
 // temporary key ends with that key, whatever its date is.
 S3Result<> check_not_stopped(const Identity& signer, const Signing& signing) {
-    if (!signing.is_link() || !signing.signed_ms) return {};
+    if (!signing.is_presigned_or_form() || !signing.signed_ms) return {};
     const Rights& rights = rights_of(signer);
     if (rights.stopped_ms == 0 || rights.is_temporary || *signing.signed_ms > rights.stopped_ms)
         return {};
@@ -105,8 +105,8 @@ S3Result<Identity> identity_if_signed(const KeyInUse& key, bool matches,
     return std::unexpected(S3Error{code, {}, {{"AWSAccessKeyId", std::string(access_key_id)}}, {}});
 }
 
-bool signature_matches(const RequestHead& head, const Claim& claim, std::string_view payload_hash,
-                       const SigningKey& key) {
+bool signature_matches(const RequestHead& head, const ParsedSignature& claim,
+                       std::string_view payload_hash, const SigningKey& key) {
     const auto matches = [&](ValueOrder order) {
         const std::string canonical =
             canonical_request(head, claim.signed_headers, payload_hash, order);
@@ -120,8 +120,8 @@ bool signature_matches(const RequestHead& head, const Claim& claim, std::string_
 
 // Version 2 does not list what it signs, but covers all x-amz- headers. So if it fails, those that
 // a CDN may have added are removed, and it is tried once more.
-bool signature_matches_v2(RequestHead* head, const ClaimV2& claim, std::string_view host_bucket,
-                          std::string_view secret) {
+bool signature_matches_v2(RequestHead* head, const ParsedSignatureV2& claim,
+                          std::string_view host_bucket, std::string_view secret) {
     const auto matches = [&] {
         bool found = false;
         for (const std::string& text : strings_to_sign_v2(*head, claim, host_bucket))
@@ -185,7 +185,7 @@ S3Result<> plan_request(const RequestHead& head, const Signing& signing, const O
 }
 
 Signing signing_of(const FormClaim& claim) {
-    const Claim* const v4 = std::get_if<Claim>(&claim);
+    const ParsedSignature* const v4 = std::get_if<ParsedSignature>(&claim);
     if (v4 == nullptr) return {.place = Signing::Place::kForm, .is_version_2 = true};
     return {.place = Signing::Place::kForm, .signed_ms = base::parse_date(v4->amz_date)};
 }
@@ -232,7 +232,8 @@ runtime::Task<S3Result<>> Authenticator::prove_v4(RequestHead* head, Proof* proo
                                                   const std::string* query_body) {
     WantedScope wanted = query_body == nullptr ? scope_of_s3(*settings_) : WantedScope{};
     if (proof->key != nullptr) wanted.region.reset();
-    CO_TRY_ASSIGN(Claim && claim, checked_claim_v4(*head, wanted, world_->clock.unix_ms()));
+    CO_TRY_ASSIGN(ParsedSignature && claim,
+                  checked_claim_v4(*head, wanted, world_->clock.unix_ms()));
     std::string& line = proof->signing.payload;
     if (query_body == nullptr) {
         CO_TRY_ASSIGN(line, payload_line(*head, claim.presigned));
@@ -274,7 +275,7 @@ runtime::Task<S3Result<>> Authenticator::prove_v2(RequestHead* head, const Addre
                                                   Proof* proof) {
     if (!settings_->signature_v2) co_return refuse_v2();
     auto checked = checked_claim_v2(*head, world_->clock.unix_ms());
-    CO_TRY_ASSIGN(const ClaimV2 claim, checked);
+    CO_TRY_ASSIGN(const ParsedSignatureV2 claim, checked);
     CO_TRY_ASSIGN(const std::string_view subresource, subresource_of(*head));
     if (!covers_v2(subresource)) {
         co_return refuse(ErrorCode::kInvalidRequest,
@@ -393,11 +394,11 @@ runtime::Task<S3Result<SessionClaim>> Authenticator::verify_secret(std::string a
     co_return SessionClaim{std::move(access_key_id), mark_of_session(*key.credential)};
 }
 
-runtime::Task<Result<bool>> Authenticator::still_holds(const Identity* signer) {
+runtime::Task<Result<bool>> Authenticator::is_key_still_valid(const Identity* signer) {
     CO_TRY_ASSIGN(const std::optional<Credential> key,
                   co_await credentials_->find(signer->access_key_id));
     co_return key && !key->has_ended && key->identity.user == signer->user &&
-        key->identity.root_print == signer->root_print &&
+        key->identity.root_fingerprint == signer->root_fingerprint &&
         rights_of(key->identity).stop_mark == rights_of(*signer).stop_mark;
 }
 
@@ -457,14 +458,14 @@ runtime::Task<S3Result<VerifiedQuery>> Authenticator::verify_query(RequestHead h
 runtime::Task<S3Result<Identity>> Authenticator::prove_form(const FormClaim* claim,
                                                             std::string policy,
                                                             std::optional<std::string_view> token) {
-    if (const auto* old = std::get_if<ClaimV2>(claim)) {
+    if (const auto* old = std::get_if<ParsedSignatureV2>(claim)) {
         if (!settings_->signature_v2) co_return refuse_v2();
         auto found = co_await credentials_->find(old->access_key_id);
         CO_TRY_ASSIGN(const KeyInUse used, key_in_use(found, old->access_key_id, token));
         const bool matches = same_signature(sign_v2(used.secret, policy), old->signature);
         co_return identity_if_signed(used, matches, old->access_key_id);
     }
-    const Claim& signed_by = std::get<Claim>(*claim);
+    const ParsedSignature& signed_by = std::get<ParsedSignature>(*claim);
     CO_TRY(check_scope(signed_by, scope_of_s3(*settings_)));
     auto found = co_await credentials_->find(std::string(signed_by.access_key_id));
     CO_TRY_ASSIGN(const KeyInUse used, key_in_use(found, signed_by.access_key_id, token));
@@ -506,7 +507,7 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
     CO_TRY_ASSIGN(request.key_, key_of_form(fields));
     request.operation_ = &kPostObject;
     if (claim) request.signing_ = signing_of(*claim);
-    if (const Claim* const v4 = claim ? std::get_if<Claim>(&*claim) : nullptr) {
+    if (const ParsedSignature* const v4 = claim ? std::get_if<ParsedSignature>(&*claim) : nullptr) {
         request.signed_region_ = v4->scope.region;
     }
     request.head_ = std::move(*synthetic);

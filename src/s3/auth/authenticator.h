@@ -102,7 +102,7 @@ class Authenticator {
 
     // Whether the key that signed a long-running request is still valid. `signer` must outlive the
     // task.
-    runtime::Task<Result<bool>> still_holds(const Identity* signer);
+    runtime::Task<Result<bool>> is_key_still_valid(const Identity* signer);
 
     // Verifies a key pair that was typed at sign-in. `token` is the session token of a temporary
     // key, or empty. Every mistake but an expired key gives InvalidAccessKeyId. That error has a

@@ -36,7 +36,7 @@ RequestFacts::About facts_about(const Context& context, const RequestHead& head,
 }
 
 // `bucket`: null if the question is about none that exists.
-bool allows_all_of(AccessCheck& check, const VerifiedRequest& request, const Question& question,
+bool allows_all_of(AccessCheck& check, const VerifiedRequest& request, const AuthzRequest& question,
                    const proto::Bucket* bucket, std::string_view resource) {
     const Permissions& permissions = question.operation->permissions;
     const std::string_view needed = permissions.needed(question.version.has_value());
@@ -147,7 +147,7 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
     if (!is_public && (!bucket.has_acls() || rules.is_owner)) return rules;
     TRY_ASSIGN(const proto::PublicAccess blocked, public_access_of(view, *id));
     rules.ignores_public_acls = blocked.ignores_acls();
-    const auto is_stranger = is_stranger_to(who, view, bucket.bucket_id());
+    const auto is_stranger = is_local_to_second_site(who, view, bucket.bucket_id());
     if (!is_stranger) return std::unexpected(from_error(is_stranger.error()));
     rules.ignores_acls = *is_stranger;
     if (is_public && blocked.restricts_bucket())
@@ -156,7 +156,7 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
 }
 
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
-                           const QueryQuestion& question) {
+                           const IamAuthzRequest& question) {
     if (who.is_followed && !question.permission.starts_with("sts:")) {
         return deny(*context, query.request_id(),
                     {question.permission, question.resource,
@@ -183,7 +183,7 @@ S3Result<> authorize_admin(Context* context, const VerifiedQuery& query, const R
     std::string why = why_no_admin_actions(who, level);
     S3Error error{ErrorCode::kAccessDenied, {}, {}, {}};
     if (why.empty()) {
-        const QueryQuestion question{std::string(action), std::string(access::kAdminResource)};
+        const IamAuthzRequest question{std::string(action), std::string(access::kAdminResource)};
         const auto allowed = authorize_query(context, query, who, question);
         if (allowed) return {};
         error = allowed.error();
@@ -236,7 +236,7 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
     TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
     const Rights& rights = rights_of(*who);
     RequestFacts::About about = facts_about(*context, request.head(), rights);
-    const Question question{
+    const AuthzRequest question{
         .operation = &request.operation(), .bucket = request.bucket(), .sent = sent};
     TRY(check_writable(view, *who, question));
     about.request = &request;
@@ -251,7 +251,7 @@ S3Result<bool> authorize_service(Context* context, const meta::View& view,
 }
 
 S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
-                                    const VerifiedRequest& request, const Question& question) {
+                                    const VerifiedRequest& request, const AuthzRequest& question) {
     Identity fresh;
     TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
     const Rights& rights = rights_of(*who);
@@ -268,7 +268,7 @@ S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
 }
 
 S3Result<> authorize_key(Context* context, const meta::View& view, const VerifiedRequest& request,
-                         const KeyQuestion& question) {
+                         const KmsAuthzRequest& question) {
     Identity fresh;
     TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
     const Rights& rights = rights_of(*who);
@@ -289,7 +289,7 @@ S3Result<> authorize_key(Context* context, const meta::View& view, const Verifie
 }
 
 S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
-                                  const VerifiedRequest& request, const Question& question) {
+                                  const VerifiedRequest& request, const AuthzRequest& question) {
     Identity fresh;
     TRY_ASSIGN(const Identity* who, confirm_key(context, view, request.identity(), &fresh));
     auto found = view.bucket(question.bucket);

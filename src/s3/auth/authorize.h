@@ -12,7 +12,7 @@
 
 #include "meta/view/view.h"
 #include "s3/auth/access_check.h"
-#include "s3/auth/question.h"
+#include "s3/auth/authz_request.h"
 #include "s3/auth/request_facts.h"
 #include "s3/front/context.h"
 #include "s3/front/query.h"
@@ -24,19 +24,19 @@ namespace hamster::s3 {
 // Authorizes an operation on a bucket or object, and returns the bucket's row. Fails with
 // NoSuchBucket or AccessDenied.
 S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
-                                  const VerifiedRequest& request, const Question& question);
+                                  const VerifiedRequest& request, const AuthzRequest& question);
 
 // Authorizes ListBuckets and CreateBucket, which concern no existing bucket. Returns whether the
-// caller may also see the buckets of others. `sent` is as in Question.
+// caller may also see the buckets of others. `sent` is as in AuthzRequest.
 S3Result<bool> authorize_service(Context* context, const meta::View& view,
                                  const VerifiedRequest& request, const SentFacts* sent = nullptr);
 
 // Authorizes an operation on a deleted bucket, by the caller's own policies alone.
 S3Result<> authorize_without_bucket(Context* context, const meta::View& view,
-                                    const VerifiedRequest& request, const Question& question);
+                                    const VerifiedRequest& request, const AuthzRequest& question);
 
 // A request's use of a named encryption key (SSE-KMS) for an object.
-struct KeyQuestion {
+struct KmsAuthzRequest {
     std::string_view permission;  // kms:Decrypt, kms:GenerateDataKey
     std::string key_arn;
     std::string_view bucket;
@@ -44,10 +44,10 @@ struct KeyQuestion {
 };
 // Only a Deny counts: a named key has no policy of its own, and everybody may use it.
 S3Result<> authorize_key(Context* context, const meta::View& view, const VerifiedRequest& request,
-                         const KeyQuestion& question);
+                         const KmsAuthzRequest& question);
 
 // An IAM or STS action to authorize.
-struct QueryQuestion {
+struct IamAuthzRequest {
     std::string permission;
     std::string resource;
     SentFacts facts = {};
@@ -57,7 +57,7 @@ struct QueryQuestion {
 };
 // `who` comes from confirm_key(), or from an OIDC provider's token. Fails with AccessDenied.
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
-                           const QueryQuestion& question);
+                           const IamAuthzRequest& question);
 
 // Authorizes an action of the admin API. `who` comes from confirm_key(). `level` is the cluster's
 // format level, which does not matter for root. Fails with AccessDenied and a message that names

@@ -14,7 +14,7 @@ namespace hamster::s3 {
 namespace {
 
 void log_denial(std::string_view request_id, std::string_view reason) {
-    if (!kv::WarmOnly::check()) return;  // the request will be authorized again
+    if (!kv::NonBlockingReads::check()) return;  // the request will be authorized again
     constexpr auto kShown = base::LogRecord::Shown::kInMessage;
     base::LogRecord("access", fmt::format("{} denied: {}", request_id, reason))
         .text("request_id", request_id, kShown)

@@ -10,7 +10,7 @@
 
 #include "access/actions.h"
 #include "access/admin_actions.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/auth/authorize.h"
 #include "s3/auth/principals.h"
 #include "s3/minio/first_slash.h"
@@ -49,7 +49,7 @@ Result<std::optional<Identity>> bare_identity(const meta::View& view, const std:
 }
 
 Result<std::optional<Identity>> identity_asked_about(PolicyCache* cache, const meta::View& view,
-                                                     const AccessQuestion& question) {
+                                                     const PolicySimulation& question) {
     if (question.is_anonymous) return Identity::anonymous();
     if (question.hides_user) return bare_identity(view, question.user);
     return identity_of_user(cache, view, question.user);
@@ -57,7 +57,7 @@ Result<std::optional<Identity>> identity_asked_about(PolicyCache* cache, const m
 
 // As rules_of() would make them if the draft were stored.
 Result<void> put_draft(PolicyCache* cache, const meta::View& view, const Identity& who,
-                       const AccessQuestion& question, BucketRules* rules) {
+                       const PolicySimulation& question, BucketRules* rules) {
     const std::string draft = question.draft.value_or("");
     rules->refusal = {};
     TRY_ASSIGN(const auto settings, view.settings());
@@ -76,7 +76,7 @@ Result<void> put_draft(PolicyCache* cache, const meta::View& view, const Identit
 }
 
 void note_statement(const access::Decision& decision, const access::Policy& policy,
-                    AccessAnswer* answer) {
+                    PolicySimulationResult* answer) {
     if (decision.statement < 0) return;
     const auto place = static_cast<std::uint32_t>(decision.statement);
     answer->statement = place + 1;
@@ -111,7 +111,7 @@ Result<std::string> resource_meant(const meta::View& view, const std::string& re
     return resource.substr(0, slash + 1) + key_without_slash(resource.substr(slash + 1));
 }
 
-SentFacts facts_given(const AccessQuestion& question) {
+SentFacts facts_given(const PolicySimulation& question) {
     SentFacts facts;
     for (const auto& [key, text] : question.facts) {
         for (std::string& value : access::spellings_of(key, text)) {
@@ -122,7 +122,7 @@ SentFacts facts_given(const AccessQuestion& question) {
 }
 
 // What the question says, and what a plain request of this kind would have besides.
-Result<SentFacts> facts_for(const meta::View& view, const AccessQuestion& question,
+Result<SentFacts> facts_for(const meta::View& view, const PolicySimulation& question,
                             std::string_view resource) {
     SentFacts facts = facts_given(question);
     SentFacts usual;
@@ -157,8 +157,9 @@ std::string with_absent(std::string why, const RequestFacts& facts) {
                        fmt::join(absent, ", "));
 }
 
-Result<AccessAnswer> explain_admin_action(const meta::View& view, const AccessQuestion& question,
-                                          std::uint64_t now_ms) {
+Result<PolicySimulationResult> explain_admin_action(const meta::View& view,
+                                                    const PolicySimulation& question,
+                                                    std::uint64_t now_ms) {
     if (!access::find_admin_action(question.action)) {
         return fail(Code::kInvalid,
                     fmt::format("`{}` is no action that a policy can give. An example of one: "
@@ -167,23 +168,24 @@ Result<AccessAnswer> explain_admin_action(const meta::View& view, const AccessQu
     }
     PolicyCache cache;
     TRY_ASSIGN(const auto who, identity_of_user(&cache, view, question.user));
-    if (!who) return AccessAnswer{false, "the user is disabled"};
+    if (!who) return PolicySimulationResult{false, "the user is disabled"};
     const Rights& rights = rights_of(*who);
     TRY_ASSIGN(const proto::Level level, view.level());
     std::string why_none = why_no_admin_actions(rights, level.level());
-    if (!why_none.empty()) return AccessAnswer{false, std::move(why_none)};
+    if (!why_none.empty()) return PolicySimulationResult{false, std::move(why_none)};
     const RequestHead head;
     const Settings settings;
     const RequestFacts facts({&head, &rights, &settings, now_ms, &question.facts});
     AccessCheck check(&rights, &facts, {});
     const bool allowed = check.allows(question.action, access::kAdminResource);
-    return AccessAnswer{allowed, with_absent(check.reason(), facts)};
+    return PolicySimulationResult{allowed, with_absent(check.reason(), facts)};
 }
 
 }  // namespace
 
-Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion& question,
-                                    std::uint64_t now_ms) {
+Result<PolicySimulationResult> explain_access(const meta::View& view,
+                                              const PolicySimulation& question,
+                                              std::uint64_t now_ms) {
     if (access::is_admin_action(question.action))
         return explain_admin_action(view, question, now_ms);
     const bool is_of_key =
@@ -194,7 +196,7 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
     }
     PolicyCache cache;
     TRY_ASSIGN(const auto who, identity_asked_about(&cache, view, question));
-    if (!who) return AccessAnswer{false, "the user is disabled"};
+    if (!who) return PolicySimulationResult{false, "the user is disabled"};
     std::string resource = question.resource;
     if (is_of_key) resource = access::respell_kms_key(resource);
     if (resource.starts_with("s3://")) resource.erase(0, 5);
@@ -204,7 +206,7 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
     if (question.draft) {
         TRY(put_draft(&cache, view, *who, question, &rules));
     }
-    if (!rules.refusal.empty()) return AccessAnswer{false, std::string(rules.refusal)};
+    if (!rules.refusal.empty()) return PolicySimulationResult{false, std::string(rules.refusal)};
     const Rights& rights = rights_of(*who);
     const RequestHead head;
     const Settings settings;
@@ -212,10 +214,11 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
     const RequestFacts facts({&head, &rights, &settings, now_ms, &given});
     AccessCheck check(&rights, &facts, rules.with(nullptr));
     if (is_of_key && !check.denies(question.action, resource)) {
-        return AccessAnswer{true, with_absent("No statement denies the use of this key.", facts)};
+        return PolicySimulationResult{
+            true, with_absent("No statement denies the use of this key.", facts)};
     }
     const bool allowed = !is_of_key && check.allows(question.action, resource);
-    AccessAnswer answer{allowed, with_absent(check.reason(), facts)};
+    PolicySimulationResult answer{allowed, with_absent(check.reason(), facts)};
     if (rules.policy && check.decision().by == access::Decision::By::kResource) {
         note_statement(check.decision(), rules.policy->policy, &answer);
     } else if (question.hides_user) {
@@ -226,7 +229,8 @@ Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion
     return answer;
 }
 
-Result<AccessAnswer> explain_draft_alone(const AccessQuestion& question, std::uint64_t now_ms) {
+Result<PolicySimulationResult> explain_draft_alone(const PolicySimulation& question,
+                                                   std::uint64_t now_ms) {
     const bool is_of_admin = access::find_admin_action(question.action).has_value();
     if (!is_of_admin && !access::find_action(question.action)) {
         return fail(Code::kInvalid,
@@ -248,7 +252,7 @@ Result<AccessAnswer> explain_draft_alone(const AccessQuestion& question, std::ui
     const RequestFacts facts({&head, &rights, &settings, now_ms, &given});
     AccessCheck check(&rights, &facts, {});
     const bool allowed = check.allows(question.action, resource);
-    AccessAnswer answer{allowed, with_absent(check.reason(), facts)};
+    PolicySimulationResult answer{allowed, with_absent(check.reason(), facts)};
     note_statement(check.decision(), draft->policy, &answer);
     return answer;
 }

@@ -14,7 +14,7 @@
 
 namespace hamster::s3 {
 
-struct AccessQuestion {
+struct PolicySimulation {
     std::string user;      // a name, `root` or `anonymous`
     std::string action;    // s3:GetObject
     std::string resource;  // bucket or bucket/key; an ARN is fine, too; an admin action has none
@@ -27,7 +27,7 @@ struct AccessQuestion {
     bool hides_user = false;
     bool hides_tags = false;
 };
-struct AccessAnswer {
+struct PolicySimulationResult {
     bool allowed = false;
     std::string why;
     bool is_undecided = false;  // the user's hidden policies may allow it
@@ -39,10 +39,12 @@ struct AccessAnswer {
 
 // Decides as authorize() does, but without ACLs. Fails with kNotFound if the user or bucket does
 // not exist.
-Result<AccessAnswer> explain_access(const meta::View& view, const AccessQuestion& question,
-                                    std::uint64_t now_ms);
+Result<PolicySimulationResult> explain_access(const meta::View& view,
+                                              const PolicySimulation& question,
+                                              std::uint64_t now_ms);
 // As if the draft were the only policy of a user, and nothing else counted. The resource may be
 // empty.
-Result<AccessAnswer> explain_draft_alone(const AccessQuestion& question, std::uint64_t now_ms);
+Result<PolicySimulationResult> explain_draft_alone(const PolicySimulation& question,
+                                                   std::uint64_t now_ms);
 
 }  // namespace hamster::s3

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::s3 {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/front/operations.h"
 #include "s3/ops/acl.h"
 #include "s3/ops/lock_headers.h"
@@ -21,7 +21,7 @@ bool has_grants(const RequestHead& head) {
         head.headers, [](const Header& header) { return header.name.starts_with("x-amz-grant-"); });
 }
 
-bool stores_tags(const RequestHead& head, const Question& question) {
+bool stores_tags(const RequestHead& head, const AuthzRequest& question) {
     if (question.operation->has(ConditionKeys::kTagsElsewhere)) {
         return question.sent != nullptr && !question.sent->empty();
     }
@@ -33,7 +33,7 @@ bool stores_tags(const RequestHead& head, const Question& question) {
 
 }  // namespace
 
-PermissionList more_for_new_object(const RequestHead& head, const Question& question,
+PermissionList more_for_new_object(const RequestHead& head, const AuthzRequest& question,
                                    const proto::Bucket* bucket) {
     PermissionList out;
     // Many programs send such an ACL with every write.
@@ -44,7 +44,7 @@ PermissionList more_for_new_object(const RequestHead& head, const Question& ques
     return out;
 }
 
-PermissionList more_for_new_bucket(const RequestHead& head, const Question& question,
+PermissionList more_for_new_bucket(const RequestHead& head, const AuthzRequest& question,
                                    const proto::Bucket*) {
     PermissionList out;
     if (has_grants(head) || head.header("x-amz-acl").value_or("private") != "private") {
@@ -61,24 +61,24 @@ PermissionList more_for_new_bucket(const RequestHead& head, const Question& ques
     return out;
 }
 
-PermissionList more_for_attributes(const RequestHead&, const Question& question,
+PermissionList more_for_attributes(const RequestHead&, const AuthzRequest& question,
                                    const proto::Bucket*) {
     return {kGetObject.permissions.needed(question.version.has_value())};
 }
 
-PermissionList more_for_bypass(const RequestHead& head, const Question&,
+PermissionList more_for_bypass(const RequestHead& head, const AuthzRequest&,
                                const proto::Bucket* bucket) {
     if (bucket->has_lock() && ops::asks_to_bypass(head)) return {"s3:BypassGovernanceRetention"};
     return {};
 }
 
-PermissionList more_for_delete(const RequestHead& head, const Question& question,
+PermissionList more_for_delete(const RequestHead& head, const AuthzRequest& question,
                                const proto::Bucket* bucket) {
     return question.version ? more_for_bypass(head, question, bucket) : PermissionList();
 }
 
 // https://docs.aws.amazon.com/AmazonS3/latest/API/API_DeleteObject.html, "Permissions"
-std::string_view alias_permission_of(const Question& question, const proto::Bucket& bucket) {
+std::string_view alias_permission_of(const AuthzRequest& question, const proto::Bucket& bucket) {
     const Permissions& permissions = question.operation->permissions;
     if (permissions.name == "s3:ListenNotification") return "s3:ListenBucketNotification";
     if (permissions.of_version.empty()) return {};

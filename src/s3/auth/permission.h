@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "proto/records.pb.h"
-#include "s3/auth/question.h"
+#include "s3/auth/authz_request.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
 
 using PermissionList = std::vector<std::string_view>;
 // Further permissions that depend on what the request asks for. `bucket`: null for CreateBucket.
-using MorePermissions = PermissionList(const RequestHead& head, const Question& question,
+using MorePermissions = PermissionList(const RequestHead& head, const AuthzRequest& question,
                                        const proto::Bucket* bucket);
 
 struct Permissions {
@@ -40,6 +40,6 @@ MorePermissions more_for_delete;      // the same, but only if a version is name
 // empty if there is none. An object without a version id is also the version `null`, so the
 // permissions for objects and for versions both count. Likewise, listening to the events of all
 // buckets includes listening to each.
-std::string_view alias_permission_of(const Question& question, const proto::Bucket& bucket);
+std::string_view alias_permission_of(const AuthzRequest& question, const proto::Bucket& bucket);
 
 }  // namespace hamster::s3

@@ -5,9 +5,9 @@
 #include <set>
 #include <string>
 
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 
 namespace hamster::s3 {
@@ -116,7 +116,7 @@ S3Result<std::string> policy_text(std::string_view field) {
     std::erase_if(joined, [](char c) { return c == '\r' || c == '\n'; });
     const auto saved = base::base64_decode(joined);
     if (!saved) return bad_document("not base64.");
-    auto text = base::plain_text(*saved);
+    auto text = base::normalize_text(*saved);
     if (!text) return bad_document(text.error().context + ".");
     return std::move(*text);
 }

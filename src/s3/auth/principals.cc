@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/auth/built_in_policies.h"
 
 namespace hamster::s3 {

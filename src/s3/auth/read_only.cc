@@ -25,7 +25,7 @@ bool is_change_by_client(const Route& route) {
 
 // Returns an empty string if the change is allowed.
 Result<std::string> why_not_writable(const meta::View& view, const Identity& who,
-                                     const Question& question) {
+                                     const AuthzRequest& question) {
     TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     std::string why(meta::why_read_only(site));
     if (!meta::is_second_site(site) || who.is_anonymous() || rights_of(who).is_followed ||
@@ -43,7 +43,8 @@ Result<std::string> why_not_writable(const meta::View& view, const Identity& who
 
 }  // namespace
 
-S3Result<> check_writable(const meta::View& view, const Identity& who, const Question& question) {
+S3Result<> check_writable(const meta::View& view, const Identity& who,
+                          const AuthzRequest& question) {
     if (!is_change_by_client(question.operation->route)) return {};
     const auto why = why_not_writable(view, who, question);
     if (!why) return std::unexpected(from_error(why.error()));

@@ -4,12 +4,13 @@
 #pragma once
 
 #include "meta/view/view.h"
-#include "s3/auth/question.h"
+#include "s3/auth/authz_request.h"
 #include "s3/wire/error.h"
 
 namespace hamster::s3 {
 
 // Fails with kSiteReadOnly. Reads no metadata for an operation that changes nothing.
-S3Result<> check_writable(const meta::View& view, const Identity& who, const Question& question);
+S3Result<> check_writable(const meta::View& view, const Identity& who,
+                          const AuthzRequest& question);
 
 }  // namespace hamster::s3

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "access/condition_keys.h"
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "meta/schema/origin.h"
 #include "meta/view/outline.h"
 #include "s3/auth/principals.h"
@@ -225,7 +225,7 @@ RequestFacts::Values RequestFacts::of_operation(std::string_view key) const {
 }
 
 RequestFacts::Values RequestFacts::from(const FactSource& source, std::string_view key) const {
-    const Question& question = *about_.question;
+    const AuthzRequest& question = *about_.question;
     switch (source.from) {
         case FactFrom::kOperation:
             return values_in(question.sent, key);
@@ -273,7 +273,7 @@ RequestFacts::Values RequestFacts::of_upload(std::string_view key) const {
 }
 
 RequestFacts::Values RequestFacts::stored_tag(std::string_view name) const {
-    const Question& question = *about_.question;
+    const AuthzRequest& question = *about_.question;
     const std::string key(question.key);
     const auto found = meta::version_head(*about_.view, about_.bucket, key, question.version);
     Values out;

@@ -12,18 +12,18 @@
 #include <string_view>
 #include <vector>
 
-#include "access/facts.h"
+#include "access/request_context.h"
 #include "base/ids.h"
 #include "meta/view/view.h"
+#include "s3/auth/authz_request.h"
 #include "s3/auth/fact_sources.h"
-#include "s3/auth/question.h"
 #include "s3/auth/rights.h"
 #include "s3/front/context.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
 
-class RequestFacts final : public access::Facts {
+class RequestFacts final : public access::RequestContext {
   public:
     // What is pointed to must outlive the RequestFacts.
     struct About {
@@ -34,7 +34,7 @@ class RequestFacts final : public access::Facts {
         const SentFacts* given = nullptr;  // these take precedence over all other values
         // These two are null unless the question is one of S3.
         const VerifiedRequest* request = nullptr;
-        const Question* question = nullptr;
+        const AuthzRequest* question = nullptr;
         const meta::View* view = nullptr;  // null: it is about no bucket
         base::BucketId bucket = {};
     };
@@ -73,7 +73,7 @@ using TagList = google::protobuf::RepeatedPtrField<proto::Pair>;
 proto::UploadStart upload_start(const VerifiedRequest& request, const TagList& tags,
                                 std::uint64_t now_ms);
 
-// Condition keys for Question::sent.
+// Condition keys for AuthzRequest::sent.
 SentFacts facts_of_object_tags(const TagList& tags);
 SentFacts facts_of_bucket_tags(const TagList& tags);
 SentFacts facts_of_retention(std::string_view mode, std::uint64_t until_ms, std::uint64_t now_ms);

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "meta/schema/following.h"
-#include "meta/view/following.h"
+#include "meta/schema/site_settings.h"
 #include "meta/view/site.h"
+#include "meta/view/site_settings.h"
 #include "meta/view/usage.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
@@ -379,7 +379,8 @@ Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::stri
     return !follows;
 }
 
-Result<bool> is_stranger_to(const Identity& who, const meta::View& view, std::string_view id) {
+Result<bool> is_local_to_second_site(const Identity& who, const meta::View& view,
+                                     std::string_view id) {
     if (who.rights == nullptr || who.rights->is_followed || who.user.is_zero()) return false;
     TRY_ASSIGN(const bool follows, is_of_first_site(view, id));
     if (!follows) return false;

@@ -28,12 +28,12 @@ class PolicyList {
   public:
     // A null `parsed` stands for a policy that denies everything.
     void add(std::string name, std::shared_ptr<const ParsedPolicy> parsed);
-    [[nodiscard]] std::span<const access::Attached> all() const { return attached_; }
+    [[nodiscard]] std::span<const access::AttachedPolicy> all() const { return attached_; }
 
   private:
     using Kept = std::pair<std::string, std::shared_ptr<const ParsedPolicy>>;
     std::vector<std::unique_ptr<Kept>> kept_;
-    std::vector<access::Attached> attached_;  // points into kept_
+    std::vector<access::AttachedPolicy> attached_;  // points into kept_
 };
 
 struct Rights {
@@ -92,7 +92,8 @@ const Rights& rights_of(const Identity& identity);
 Result<bool> is_hidden_from(const Rights& who, const meta::View& view, std::string_view id);
 
 // Whether `who` is local to the second site, and the bucket `id` is replicated from the first.
-Result<bool> is_stranger_to(const Identity& who, const meta::View& view, std::string_view id);
+Result<bool> is_local_to_second_site(const Identity& who, const meta::View& view,
+                                     std::string_view id);
 
 // The longest chain of temporary keys, each requested with the one before. A look-up reads all of
 // them.

@@ -20,7 +20,7 @@ namespace {
 
 // Gives a claim its time. That of a header signature is x-amz-date, or the Date header when there
 // is none; it is signed in one form, however it was sent.
-S3Result<> set_time(const RequestHead& head, Claim& claim) {
+S3Result<> set_time(const RequestHead& head, ParsedSignature& claim) {
     auto date = claim.presigned ? std::string_view(claim.amz_date) : head.header("x-amz-date");
     if (!date) date = head.header("date");
     const auto ms = base::parse_date(date.value_or(""));
@@ -50,7 +50,7 @@ S3Error expired(std::uint64_t expires_ms, std::uint64_t now_ms) {
     return error;
 }
 
-S3Result<> check_times(const Claim& claim, std::uint64_t now_ms) {
+S3Result<> check_times(const ParsedSignature& claim, std::uint64_t now_ms) {
     if (!claim.presigned) return check_skew(claim.signed_ms, claim.amz_date, now_ms);
     if (claim.signed_ms > now_ms + kMaxSkewMs) {
         return refuse(ErrorCode::kAccessDenied, "Request is not valid yet");
@@ -68,14 +68,15 @@ S3Result<> check_times(const Claim& claim, std::uint64_t now_ms) {
                        "HeadersNotSigned", header);
 }
 
-bool is_signed(const Claim& claim, std::string_view name) {
+bool is_signed(const ParsedSignature& claim, std::string_view name) {
     return std::ranges::binary_search(claim.signed_headers, name);
 }
 
 // host, content-md5 and every x-amz- header that asks for something must be signed: an unsigned one
 // could turn a signed request into another one. The signature covers x-amz-content-sha256 in any
 // case, as the payload line. Returns the unsigned x-amz- headers that ask for nothing.
-S3Result<std::vector<std::string>> check_coverage(const RequestHead& head, const Claim& claim) {
+S3Result<std::vector<std::string>> check_coverage(const RequestHead& head,
+                                                  const ParsedSignature& claim) {
     if (!is_signed(claim, "host")) return not_signed("host");
     std::vector<std::string> added;
     for (const Header& header : head.headers) {
@@ -88,12 +89,12 @@ S3Result<std::vector<std::string>> check_coverage(const RequestHead& head, const
     return added;
 }
 
-S3Result<Claim> parse_claim(const RequestHead& head) {
+S3Result<ParsedSignature> parse_claim(const RequestHead& head) {
     return is_presigned(head) ? parse_presigned(head)
                               : parse_authorization(head.header("authorization").value_or(""));
 }
 
-S3Result<> check_claim(RequestHead& head, Claim& claim, const WantedScope& wanted,
+S3Result<> check_claim(RequestHead& head, ParsedSignature& claim, const WantedScope& wanted,
                        std::uint64_t now_ms) {
     TRY(set_time(head, claim));
     TRY(check_scope(claim, wanted));
@@ -127,7 +128,7 @@ bool is_version_2(const RequestHead& head) {
     return is_presigned_v2(head) || is_authorization_v2(head.header("authorization").value_or(""));
 }
 
-S3Result<> check_scope(const Claim& claim, const WantedScope& wanted) {
+S3Result<> check_scope(const ParsedSignature& claim, const WantedScope& wanted) {
     const ErrorCode code = claim.presigned ? ErrorCode::kAuthorizationQueryParametersError
                                            : ErrorCode::kAuthorizationHeaderMalformed;
     const char* const where = claim.presigned ? "Error parsing the X-Amz-Credential parameter; "
@@ -151,8 +152,8 @@ S3Result<> check_scope(const Claim& claim, const WantedScope& wanted) {
     return {};
 }
 
-S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
-                                 std::uint64_t now_ms) {
+S3Result<ParsedSignature> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
+                                           std::uint64_t now_ms) {
     // The claim points into a header, which must stay where it is when parameters become headers.
     head.headers.reserve(head.headers.size() + head.query.size());
     auto claim = parse_claim(head);
@@ -163,8 +164,8 @@ S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
     return claim;
 }
 
-S3Result<ClaimV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms) {
-    TRY_ASSIGN(ClaimV2 claim,
+S3Result<ParsedSignatureV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms) {
+    TRY_ASSIGN(ParsedSignatureV2 claim,
                is_presigned_v2(head) ? parse_presigned_v2(head) : parse_authorization_v2(head));
     TRY(hoist_params(head, nullptr));
     if (!claim.presigned) {

@@ -29,10 +29,10 @@ struct WantedScope {
 
 // Both put the parameters that stand for headers among the headers of `head` (query_headers.h).
 // A Claim points into `head`. Version 4 also removes the unsigned headers that a CDN has added.
-S3Result<Claim> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
-                                 std::uint64_t now_ms);
-S3Result<ClaimV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms);
+S3Result<ParsedSignature> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
+                                           std::uint64_t now_ms);
+S3Result<ParsedSignatureV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms);
 
-S3Result<> check_scope(const Claim& claim, const WantedScope& wanted);
+S3Result<> check_scope(const ParsedSignature& claim, const WantedScope& wanted);
 
 }  // namespace hamster::s3

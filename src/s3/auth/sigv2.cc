@@ -83,7 +83,7 @@ std::string headers_to_sign(const RequestHead& head) {
 
 // minio-go does not sign this sub-resource. Added to an overheard request, it gains little: a read
 // of the default retention, or a write of a body whose MD5 is signed (docs/adr/0005).
-bool may_omit(const RequestHead& head, const ClaimV2& claim, std::string_view name) {
+bool may_omit(const RequestHead& head, const ParsedSignatureV2& claim, std::string_view name) {
     return name == "object-lock" && !claim.presigned &&
            (head.method == "GET" || !head.header("content-md5").value_or("").empty());
 }
@@ -91,7 +91,8 @@ bool may_omit(const RequestHead& head, const ClaimV2& claim, std::string_view na
 // Programs in Go send an empty value with an equals sign and sign it without one.
 enum class Spelling : std::uint8_t { kAsSent, kOfGo };
 
-std::string query_to_sign(const RequestHead& head, const ClaimV2& claim, Spelling spelling) {
+std::string query_to_sign(const RequestHead& head, const ParsedSignatureV2& claim,
+                          Spelling spelling) {
     const bool is_go = spelling == Spelling::kOfGo;
     std::vector<std::pair<std::string_view, std::string>> params;
     for (const QueryParam& param : head.query) {
@@ -108,7 +109,7 @@ std::string query_to_sign(const RequestHead& head, const ClaimV2& claim, Spellin
     return out;
 }
 
-std::vector<std::string> resources_to_sign(const RequestHead& head, const ClaimV2& claim,
+std::vector<std::string> resources_to_sign(const RequestHead& head, const ParsedSignatureV2& claim,
                                            std::string_view host_bucket) {
     std::string path = head.raw_path;
     if (!host_bucket.empty()) path.insert(0, "/" + std::string(host_bucket));
@@ -137,7 +138,7 @@ bool is_signature_v2_param(std::string_view name) {
     return std::ranges::find(kNames, name) != kNames.end();
 }
 
-S3Result<ClaimV2> parse_presigned_v2(const RequestHead& head) {
+S3Result<ParsedSignatureV2> parse_presigned_v2(const RequestHead& head) {
     const auto key = head.param("AWSAccessKeyId");
     const auto signature = head.param("Signature");
     const auto expires = head.param("Expires");
@@ -152,7 +153,7 @@ S3Result<ClaimV2> parse_presigned_v2(const RequestHead& head) {
                       "Invalid date (should be seconds since epoch): " + std::string(*expires));
     }
     if (!is_good_signature(*signature)) return refuse(ErrorCode::kSignatureDoesNotMatch);
-    ClaimV2 claim;
+    ParsedSignatureV2 claim;
     claim.access_key_id = *key;
     claim.signature = *signature;
     claim.presigned = true;
@@ -161,7 +162,7 @@ S3Result<ClaimV2> parse_presigned_v2(const RequestHead& head) {
     return claim;
 }
 
-S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head) {
+S3Result<ParsedSignatureV2> parse_authorization_v2(const RequestHead& head) {
     std::string_view value = head.header("authorization").value_or("");
     value.remove_prefix(std::min(kScheme.size(), value.size()));
     const std::size_t colon = value.rfind(':');
@@ -170,7 +171,7 @@ S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head) {
         return refuse(ErrorCode::kInvalidArgument,
                       "AWS authorization header is invalid.  Expected AwsAccessKeyId:signature");
     }
-    ClaimV2 claim;
+    ParsedSignatureV2 claim;
     claim.access_key_id = value.substr(0, colon);
     claim.signature = value.substr(colon + 1);
     // x-amz-date is signed among the other x-amz- headers, and the line of the date stays empty.
@@ -186,7 +187,7 @@ S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head) {
     return claim;
 }
 
-std::vector<std::string> strings_to_sign_v2(const RequestHead& head, const ClaimV2& claim,
+std::vector<std::string> strings_to_sign_v2(const RequestHead& head, const ParsedSignatureV2& claim,
                                             std::string_view host_bucket) {
     std::string start = head.method + "\n";
     start.append(head.header("content-md5").value_or("")).append("\n");

@@ -14,7 +14,7 @@
 namespace hamster::s3 {
 
 // The unverified fields of one signature.
-struct ClaimV2 {
+struct ParsedSignatureV2 {
     std::string access_key_id;
     std::string signature;  // base64
     bool presigned = false;
@@ -30,13 +30,13 @@ bool is_authorization_v2(std::string_view value);
 bool is_signature_v2_param(std::string_view name);
 
 // Both fail with AccessDenied or InvalidArgument if the fields are malformed.
-S3Result<ClaimV2> parse_presigned_v2(const RequestHead& head);
-S3Result<ClaimV2> parse_authorization_v2(const RequestHead& head);
+S3Result<ParsedSignatureV2> parse_presigned_v2(const RequestHead& head);
+S3Result<ParsedSignatureV2> parse_authorization_v2(const RequestHead& head);
 
 // What the client may have signed: clients differ in the slash behind a bucket, in the equals sign
 // of an empty sub-resource, and in the line of the date. `host_bucket` is the bucket that the host
 // names, or empty.
-std::vector<std::string> strings_to_sign_v2(const RequestHead& head, const ClaimV2& claim,
+std::vector<std::string> strings_to_sign_v2(const RequestHead& head, const ParsedSignatureV2& claim,
                                             std::string_view host_bucket);
 // Returns the error for a node on which Version 2 is disabled.
 std::unexpected<S3Error> refuse_v2();

@@ -83,7 +83,7 @@ class Version2 : public SessionTest {
                           const std::string& lines = {}) {
         RequestHead request = head(method, path);
         request.query = std::move(query);
-        ClaimV2 claim;
+        ParsedSignatureV2 claim;
         claim.date = std::to_string(world.clock.unix_ms() / 1000 + seconds_ahead);
         RequestHead all = request;
         for (const QueryParam& param : request.query) {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "meta/view/view.h"
-#include "s3/auth/question.h"
+#include "s3/auth/authz_request.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {
@@ -17,7 +17,7 @@ class StoredAcls {
     struct About {
         const meta::View* view;
         const VerifiedRequest* request;
-        const Question* question;
+        const AuthzRequest* question;
         base::BucketId bucket;
         bool ignores_public = true;
     };

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "access/values.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/ops/object_headers.h"
 #include "s3/ops/version_ids.h"
 

@@ -19,7 +19,7 @@ Result<bool> is_allowed(const auto& decision) {
 }
 
 // The policy of a bucket goes with it. Then the caller's own policies decide.
-Result<bool> ask_for(const ListenerRights& who, Question question, bool has_bucket = true) {
+Result<bool> ask_for(const ListenerRights& who, AuthzRequest question, bool has_bucket = true) {
     question.is_optional = true;
     if (has_bucket) return is_allowed(authorize(who.context, *who.view, *who.request, question));
     return is_allowed(authorize_without_bucket(who.context, *who.view, *who.request, question));
@@ -53,16 +53,16 @@ Result<bool> ListenerRights::may_listen() const {
 
 Result<bool> ListenerRights::may_list_some() const {
     std::vector<std::string> absent;
-    const Question all{
+    const AuthzRequest all{
         .operation = &kListObjects, .bucket = request->bucket(), .absent_keys = &absent};
     TRY_ASSIGN(const bool lists_all, ask_for(*this, all));
     return lists_all || std::ranges::contains(absent, "s3:prefix") ||
            std::ranges::contains(absent, "s3:delimiter");
 }
 
-Result<bool> ListenerRights::hears_of(const proto::FeedRecord& record) const {
+Result<bool> ListenerRights::may_receive(const proto::FeedRecord& record) const {
     TRY_ASSIGN(const bool exists, is_bucket_there(*view, record.bucket(), record.bucket_id()));
-    Question listening{.operation = &request->operation(), .bucket = record.bucket()};
+    AuthzRequest listening{.operation = &request->operation(), .bucket = record.bucket()};
     TRY_ASSIGN(const bool listens, ask_for(*this, listening, exists));
     if (!listens || record.key().empty()) return listens;
     if (!exists && may_have_had_policy && !request->identity().is_root()) return false;
@@ -74,7 +74,7 @@ Result<bool> ListenerRights::hears_of(const proto::FeedRecord& record) const {
 
     const std::string_view prefix = request->head().param("prefix").value_or("");
     for (const SentFacts& sent : listings_that_show(record.key(), prefix)) {
-        const Question listing{
+        const AuthzRequest listing{
             .operation = &kListObjects, .bucket = record.bucket(), .sent = &sent};
         TRY_ASSIGN(const bool lists, ask_for(*this, listing, exists));
         if (lists) return true;
@@ -87,7 +87,7 @@ Result<bool> ListenerRights::may_read(const proto::FeedRecord& record) const {
     if (!bucket || record.key().empty()) return false;
     TRY_ASSIGN(const auto newest, view->newest(*bucket, record.key()));
     if (!newest) return false;
-    Question question{.operation = &kGetObject, .bucket = record.bucket(), .key = record.key()};
+    AuthzRequest question{.operation = &kGetObject, .bucket = record.bucket(), .key = record.key()};
     if (newest->version_id() != record.version_id()) {
         question.version = ops::parse_version_text(ops::shown_version(record));
     }

@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-#include "s3/auth/question.h"
+#include "s3/auth/authz_request.h"
 #include "s3/front/context.h"
 
 namespace hamster::s3::events {
@@ -22,7 +22,7 @@ struct ListenerRights {
     [[nodiscard]] Result<bool> may_listen() const;
     // False if no listing of the request's bucket is allowed, whatever its prefix.
     [[nodiscard]] Result<bool> may_list_some() const;
-    [[nodiscard]] Result<bool> hears_of(const proto::FeedRecord& record) const;
+    [[nodiscard]] Result<bool> may_receive(const proto::FeedRecord& record) const;
     // Whether the caller may HEAD the version that the record is about.
     [[nodiscard]] Result<bool> may_read(const proto::FeedRecord& record) const;
 };

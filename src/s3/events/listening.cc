@@ -28,7 +28,7 @@ constexpr std::size_t kBytesPerLook = 64 * 1024;
 constexpr std::uint64_t kLongestPingS = 60;
 constexpr std::chrono::seconds kKeepAliveEvery{5};
 
-struct Wishes {
+struct Subscription {
     proto::Notifications::Rule rule;
     bool new_buckets = false;
     bool deleted_buckets = false;
@@ -41,42 +41,42 @@ struct Wishes {
     }
 };
 
-S3Result<Wishes> wishes_of(const VerifiedRequest& request) {
+S3Result<Subscription> subscription_of(const VerifiedRequest& request) {
     const RequestHead& head = request.head();
-    Wishes wishes;
+    Subscription subscription;
     for (const QueryParam& param : head.query) {
-        if (param.name == "events") wishes.rule.add_events(param.value);
+        if (param.name == "events") subscription.rule.add_events(param.value);
         if (param.name != "events" || !request.bucket().empty()) continue;
-        wishes.new_buckets |= param.value == kBucketCreated;
-        wishes.deleted_buckets |= param.value == kBucketRemoved;
+        subscription.new_buckets |= param.value == kBucketCreated;
+        subscription.deleted_buckets |= param.value == kBucketRemoved;
     }
-    TRY_ASSIGN(const std::uint64_t types, types_of(wishes.rule, proto::Webhook::MINIO));
-    if (types == 0 && !wishes.new_buckets && !wishes.deleted_buckets) {
+    TRY_ASSIGN(const std::uint64_t types, types_of(subscription.rule, proto::Webhook::MINIO));
+    if (types == 0 && !subscription.new_buckets && !subscription.deleted_buckets) {
         // Of NotImplemented, mc shows only that there is no listening at all.
-        return ops::invalid_argument("events", wishes.rule.events(0),
-                                     refuse_never_sent(wishes.rule).error().message);
+        return ops::invalid_argument("events", subscription.rule.events(0),
+                                     refuse_never_sent(subscription.rule).error().message);
     }
-    wishes.rule.set_types(types);
+    subscription.rule.set_types(types);
     for (const std::string_view name : {"prefix", "suffix"}) {
         if (std::ranges::count(head.query, name, &QueryParam::name) <= 1) continue;
         return ops::invalid_argument(name, "", fmt::format("There is more than one {}.", name));
     }
-    TRY(set_prefix(ops::param_or_empty(head, "prefix"), &wishes.rule));
-    TRY(set_suffix(ops::param_or_empty(head, "suffix"), &wishes.rule));
+    TRY(set_prefix(ops::param_or_empty(head, "prefix"), &subscription.rule));
+    TRY(set_suffix(ops::param_or_empty(head, "suffix"), &subscription.rule));
     if (const std::string_view ping = ops::param_or_empty(head, "ping"); !ping.empty()) {
         const std::uint64_t seconds = base::parse_u64(ping).value_or(0);
         if (seconds == 0) {
             return ops::invalid_argument("ping", ping, "ping is a number of seconds, 1 or more.");
         }
-        wishes.ping = std::chrono::seconds(std::min(seconds, kLongestPingS));
+        subscription.ping = std::chrono::seconds(std::min(seconds, kLongestPingS));
     }
-    return wishes;
+    return subscription;
 }
 
 // Rejects a listener that could receive nothing. It would wait forever, and assume that nothing
 // happens.
-S3Result<> refuse_deaf_listener(Context* context, const meta::View& view,
-                                const VerifiedRequest& request) {
+S3Result<> check_listener_may_list(Context* context, const meta::View& view,
+                                   const VerifiedRequest& request) {
     const auto lists = ListenerRights{context, &view, &request}.may_list_some();
     if (!lists) return std::unexpected(from_error(lists.error()));
     if (*lists) return {};
@@ -86,11 +86,11 @@ S3Result<> refuse_deaf_listener(Context* context, const meta::View& view,
 
 class Listener final : public EndlessBody {
   public:
-    Listener(Context* context, VerifiedRequest request, Wishes wishes, const proto::Bucket& bucket,
-             std::uint64_t next)
+    Listener(Context* context, VerifiedRequest request, Subscription subscription,
+             const proto::Bucket& bucket, std::uint64_t next)
         : context_(context),
           request_(std::move(request)),
-          wishes_(std::move(wishes)),
+          subscription_(std::move(subscription)),
           bucket_id_(bucket.bucket_id()),
           may_have_policy_(bucket_id_.empty() || bucket.has_policy()),
           next_(next),
@@ -98,7 +98,7 @@ class Listener final : public EndlessBody {
 
     [[nodiscard]] const Identity& caller() const override { return request_.identity(); }
 
-    Result<Piece> look() override {
+    Result<Piece> poll() override {
         const meta::View view = context_->metadata->here();
         TRY_ASSIGN(const auto head, meta::feed_head(view));
         if (!head) return fail(Code::kContradiction, "the feed has gone");
@@ -107,13 +107,13 @@ class Listener final : public EndlessBody {
             TRY_ASSIGN(piece, read(view, *head));
         }
         const runtime::Time now = context_->world->clock.now();
-        const bool is_due = now >= spoke_at_ + wishes_.ping.value_or(kKeepAliveEvery);
+        const bool is_due = now >= spoke_at_ + subscription_.ping.value_or(kKeepAliveEvery);
         if (piece.text.empty() && is_due) {
             // Rights also change with time alone.
             TRY_ASSIGN(const Standing standing, standing_in(view));
             if (standing == Standing::kRefused) return Piece{.is_last = true};
             // Clients that send no `ping` skip spaces, and may not know an empty list.
-            piece.text = wishes_.ping ? "{\"Records\":null}\n" : " ";
+            piece.text = subscription_.ping ? "{\"Records\":null}\n" : " ";
         }
         if (!piece.text.empty()) spoke_at_ = now;
         return piece;
@@ -159,9 +159,9 @@ class Listener final : public EndlessBody {
             if (!bucket_id_.empty() && record.bucket_id() != bucket_id_) continue;
             may_have_policy_ |=
                 record.kind() == proto::FeedRecord::BUCKET_SETTING && record.subject() == "policy";
-            if (!wishes_.has(record)) continue;
+            if (!subscription_.has(record)) continue;
             const ListenerRights rights{context_, &view, &request_, may_have_policy_};
-            TRY_ASSIGN(const bool hears, rights.hears_of(record));
+            TRY_ASSIGN(const bool hears, rights.may_receive(record));
             if (!hears) continue;
             // A caller who may only list must not learn what a HEAD would reveal.
             TRY_ASSIGN(const bool shows_headers, rights.may_read(record));
@@ -178,7 +178,7 @@ class Listener final : public EndlessBody {
 
     Context* context_;
     VerifiedRequest request_;
-    Wishes wishes_;
+    Subscription subscription_;
     std::string bucket_id_;  // empty: of all buckets
     bool may_have_policy_;   // its bucket, at some time since the request
     std::uint64_t next_;     // sequence
@@ -205,9 +205,9 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
         CO_TRY_ASSIGN(auto opened, co_await ops::open_bucket(context, request));
         bucket = opened.bucket;
         view = opened.view;
-        CO_TRY(refuse_deaf_listener(context, *view, *request));
+        CO_TRY(check_listener_may_list(context, *view, *request));
     }
-    CO_TRY_ASSIGN(Wishes wishes, wishes_of(*request));
+    CO_TRY_ASSIGN(Subscription subscription, subscription_of(*request));
     const auto head = meta::feed_head(*view);
     if (!head) co_return std::unexpected(from_error(head.error()));
     const std::optional<proto::FeedHead>& ends = *head;
@@ -217,8 +217,8 @@ runtime::Task<S3Result<Reply>> listen(Context* context, const VerifiedRequest* r
     reply.header("Cache-Control", "no-cache");
     reply.header("X-Accel-Buffering", "no");  // nginx would hold the lines back
     reply.stream_length = kUnknownLength;
-    reply.endless =
-        std::make_unique<Listener>(context, *request, std::move(wishes), bucket, ends->next());
+    reply.endless = std::make_unique<Listener>(context, *request, std::move(subscription), bucket,
+                                               ends->next());
     co_return reply;
 }
 

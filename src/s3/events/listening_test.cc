@@ -3,12 +3,12 @@
 #include <gtest/gtest.h>
 
 #include "meta/testing/feed_commands.h"
-#include "s3/testing/front_door.h"
+#include "s3/testing/s3_fixture.h"
 
 namespace hamster::s3::events::listening_test {
 namespace {
 
-using ops::testing::Door;
+using ops::testing::S3Fixture;
 using runtime::Task;
 using s3::testing::count;
 using std::chrono::seconds;
@@ -17,7 +17,7 @@ constexpr const char* kOfBucket = "/bkt?events=s3:ObjectCreated:*&events=s3:Obje
 constexpr std::string_view kProperEnd = "\r\n0\r\n\r\n";
 
 struct Scene {
-    Door door;
+    S3Fixture fixture;
     std::vector<std::string> heard;  // all of each answer, when it has ended
     runtime::Gate listeners;
     bool is_closed = false;
@@ -26,24 +26,26 @@ struct Scene {
                                       const std::string& user, const std::string& body = "") const {
         const std::string lines =
             "host: h\r\nconnection: close\r\ncontent-length: " + std::to_string(body.size());
-        return door.request(user, method, target, lines + "\r\n", sha256_hex(body)) + body;
+        return fixture.request(user, method, target, lines + "\r\n", sha256_hex(body)) + body;
     }
     Task<void> send(std::string method, std::string target, std::string user = "ALICE") {
-        const std::string reply = co_await door.exchange(text_of(method, target, user));
+        const std::string reply = co_await fixture.exchange(text_of(method, target, user));
         EXPECT_TRUE(reply.starts_with("HTTP/1.1 20")) << reply;
     }
     Task<void> hear(std::string request) {
-        std::string reply = co_await door.exchange(std::move(request));
+        std::string reply = co_await fixture.exchange(std::move(request));
         heard.push_back(std::move(reply));
     }
     void listen(const std::string& target, const std::string& user = "ALICE") {
-        runtime::spawn(door.stack.world->executor, listeners, "listener",
+        runtime::spawn(fixture.stack.world->executor, listeners, "listener",
                        hear(text_of("GET", target, user)));
     }
-    [[nodiscard]] Task<void> wait(int s) const { return door.stack.world->clock.sleep(seconds(s)); }
+    [[nodiscard]] Task<void> wait(int s) const {
+        return fixture.stack.world->clock.sleep(seconds(s));
+    }
     Task<void> close() {
         if (std::exchange(is_closed, true)) co_return;
-        co_await door.close();
+        co_await fixture.close();
         co_await listeners.close();
     }
 };
@@ -51,7 +53,7 @@ struct Scene {
 using Story = Task<void> (*)(Scene* scene);
 
 Task<void> tell(Scene* scene, Story story) {
-    const bool opened = co_await scene->door.open();
+    const bool opened = co_await scene->fixture.open();
     EXPECT_TRUE(opened);
     if (!opened) co_return;
     co_await scene->send("PUT", "/bkt");
@@ -63,10 +65,10 @@ void on_a_node(Story story, std::uint32_t level = meta::kLevel) {
     runtime::sim::Simulator simulator(1);
     runtime::sim::Machine& machine = simulator.machine("node");
     Scene scene;
-    scene.door.stack.level = level;
-    scene.door.stack.world = &machine.boot();
+    scene.fixture.stack.level = level;
+    scene.fixture.stack.world = &machine.boot();
     EXPECT_TRUE(simulator.run_on(machine, tell(&scene, story)));
-    machine.crash([&] { scene.door.stack.forget(); });
+    machine.crash([&] { scene.fixture.stack.forget(); });
 }
 
 Task<void> until_the_bucket_goes(Scene* scene) {
@@ -96,7 +98,7 @@ TEST(Listening, HearsItsBucketFromTheRequestToItsEnd) { on_a_node(until_the_buck
 
 Task<void> own_buckets_until_the_stop(Scene* scene) {
     proto::Command user = meta::testing::put_user(std::string(16, 'e'), "eve");
-    const auto made = co_await scene->door.stack.group->propose(std::move(user));
+    const auto made = co_await scene->fixture.stack.group->propose(std::move(user));
     EXPECT_TRUE(made && made->status() == proto::Answer::OK);
     scene->listen("/?events=s3:ObjectCreated:*&events=s3:BucketCreated:*", "eve");
     co_await scene->wait(1);
@@ -106,7 +108,7 @@ Task<void> own_buckets_until_the_stop(Scene* scene) {
     co_await scene->send("PUT", "/secret");
     co_await scene->send("DELETE", "/secret");
     co_await scene->wait(1);
-    runtime::Clock* const clock = &scene->door.stack.world->clock;
+    runtime::Clock* const clock = &scene->fixture.stack.world->clock;
     const runtime::Time began = clock->now();
     co_await scene->close();
     EXPECT_LT(clock->now() - began, seconds(3));  // the server would wait for five
@@ -121,7 +123,7 @@ TEST(Listening, ToAllHearsOnlyWhatIsAllowedAndIsCutByAStop) {
 }
 
 Task<void> tags_of_two_versions(Scene* scene) {
-    meta::Group* const group = scene->door.stack.group.get();
+    meta::Group* const group = scene->fixture.stack.group.get();
     (void)co_await group->propose(meta::testing::put_user(std::string(16, 'e'), "eve"));
     co_await scene->send("PUT", "/hers", "eve");
     const std::string id =
@@ -148,7 +150,7 @@ TEST(Listening, ShowsMetadataOnlyOfVersionsThatMayBeRead) { on_a_node(tags_of_tw
 Task<void> too_many(Scene* scene) {
     for (std::size_t i = 0; i <= kMostListenersOfUser; ++i) {
         scene->listen(kOfBucket);
-        co_await scene->door.stack.world->clock.sleep(std::chrono::milliseconds(1));
+        co_await scene->fixture.stack.world->clock.sleep(std::chrono::milliseconds(1));
     }
     scene->listen("/?events=s3:ObjectCreated:*", "eve");
     co_await scene->wait(1);
@@ -160,7 +162,7 @@ Task<void> too_many(Scene* scene) {
 TEST(Listening, IsBoundedForEachUser) { on_a_node(too_many); }
 
 Task<void> fall_behind(Scene* scene) {
-    ops::testing::Stack* const stack = &scene->door.stack;
+    ops::testing::Stack* const stack = &scene->fixture.stack;
     const auto limited =
         co_await stack->group->propose(meta::testing::limit_feed(meta::kLeastFeedBytes, 0));
     EXPECT_TRUE(limited.has_value());
@@ -174,10 +176,10 @@ Task<void> fall_behind(Scene* scene) {
     Context context = stack->context();
     auto reply = co_await listen(&context, &request, nullptr);
     co_await scene->send("PUT", "/bkt/first");
-    EXPECT_TRUE(reply.value().endless->look().value().text.contains("first"));
+    EXPECT_TRUE(reply.value().endless->poll().value().text.contains("first"));
     const std::string path = "/bkt/" + std::string(1000, 'k');
     for (int i = 0; i < 100; ++i) co_await scene->send("PUT", path);
-    EXPECT_FALSE(reply.value().endless->look().has_value());
+    EXPECT_FALSE(reply.value().endless->poll().has_value());
 }
 TEST(Listening, EndsRatherThanSkipAGap) { on_a_node(fall_behind); }
 
@@ -192,7 +194,7 @@ Task<void> before_the_upgrade(Scene* scene) {
                        R"({"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:Listen*",)"
                        R"("Resource":"arn:aws:s3:::bkt"}})")};
     for (const std::string& request : requests) {
-        const std::string reply = co_await scene->door.exchange(request);
+        const std::string reply = co_await scene->fixture.exchange(request);
         EXPECT_TRUE(reply.contains("nodes run release 0.11.0 or later")) << reply;
     }
     co_await scene->hear(

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/level.h"
 #include "s3/events/key_filter.h"

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "base/credentials_text.h"
 #include "base/encoding.h"
+#include "base/redact_credentials.h"
 #include "s3/front/forwarded.h"
 #include "s3/front/operations.h"
 #include "s3/ops/copy_source.h"
@@ -67,7 +67,7 @@ void AccessEntry::note_query(const VerifiedQuery& query, const QueryName& name) 
     query_ = name;
 }
 
-void AccessEntry::note_visit(const Identity& who, std::string name) {
+void AccessEntry::note_endpoint_work(const Identity& who, std::string name) {
     access_key_id_ = who.access_key_id;
     user_ = who.name;
     query_.operation = std::move(name);
@@ -85,7 +85,7 @@ void AccessEntry::note_reply(const Reply& reply) {
 
 // Programs read the message by position: nothing in it may move.
 base::LogRecord AccessEntry::begin(std::string_view operation, std::string_view what,
-                                   const Ending& ending) const {
+                                   const RequestOutcome& ending) const {
     const bool is_direct = forwarded_.empty();
     const std::string who = access_key_id_.empty() ? "-" : access_key_id_ + "/" + user_;
     const std::string_view shown = operation.empty() ? std::string_view(method_) : operation;
@@ -117,7 +117,7 @@ base::LogRecord AccessEntry::record_of(const DeletedKey& deleted) const {
 }
 
 std::vector<base::LogRecord> AccessEntry::records(const Operation* operation,
-                                                  const Ending& ending) const {
+                                                  const RequestOutcome& ending) const {
     // A mangled presigned URL counts as unsigned, or fails, and may have its credentials in the
     // path. So only such requests are redacted.
     if (ending.status < 400 && !access_key_id_.empty() && access_key_id_ != "-")
@@ -126,13 +126,13 @@ std::vector<base::LogRecord> AccessEntry::records(const Operation* operation,
     for (std::string* text :
          {&safe.path_, &safe.what_, &safe.bucket_, &safe.key_, &safe.asked_version_,
           &safe.upload_id_, &safe.source_bucket_, &safe.source_key_, &safe.source_version_}) {
-        *text = base::without_credentials(*text);
+        *text = base::redact_credentials(*text);
     }
     return safe.records_as_sent(operation, ending);
 }
 
 std::vector<base::LogRecord> AccessEntry::records_as_sent(const Operation* operation,
-                                                          const Ending& ending) const {
+                                                          const RequestOutcome& ending) const {
     std::vector<base::LogRecord> all;
     all.reserve(notes_.deleted.size() + 1);
     for (const DeletedKey& deleted : notes_.deleted) all.push_back(record_of(deleted));

@@ -32,21 +32,21 @@ class AccessEntry {
     void note_address(const Address& address);
     void note_request(const VerifiedRequest& request);
     void note_query(const VerifiedQuery& query, const QueryName& name);
-    // For work that an endpoint does itself (door.h).
-    void note_visit(const Identity& who, std::string name);
+    // For work that an endpoint does itself (endpoint.h).
+    void note_endpoint_work(const Identity& who, std::string name);
     void note_website() { via_ = "website"; }
     void note_reply(const Reply& reply);
 
     // `operation`: null if the request is none of S3's, or was refused before it had one. The
     // request's own line comes last, after one for each key of DeleteObjects.
     [[nodiscard]] std::vector<base::LogRecord> records(const Operation* operation,
-                                                       const Ending& ending) const;
+                                                       const RequestOutcome& ending) const;
 
   private:
     [[nodiscard]] std::vector<base::LogRecord> records_as_sent(const Operation* operation,
-                                                               const Ending& ending) const;
+                                                               const RequestOutcome& ending) const;
     [[nodiscard]] base::LogRecord begin(std::string_view operation, std::string_view what,
-                                        const Ending& ending) const;
+                                        const RequestOutcome& ending) const;
     [[nodiscard]] base::LogRecord record_of(const DeletedKey& deleted) const;
 
     std::string peer_;

@@ -2,8 +2,8 @@
 
 #include <ranges>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 #include "meta/schema/limits.h"
 #include "s3/front/bucket_name.h"
@@ -72,7 +72,7 @@ std::string domain_of(std::string_view text) {
 std::string domains_of(std::string_view list) {
     std::string all;
     for (const auto item : std::views::split(list, ',')) {
-        const std::string one = domain_of(base::without_blanks(std::string_view(item)));
+        const std::string one = domain_of(base::trim_whitespace(std::string_view(item)));
         if (!one.empty()) all.append(all.empty() ? "" : ",").append(one);
     }
     return all;

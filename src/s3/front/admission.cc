@@ -4,7 +4,7 @@
 
 #include "base/hash.h"
 #include "meta/view/usage.h"
-#include "runtime/lent_stream.h"
+#include "runtime/cross_loop_stream.h"
 #include "s3/auth/rights.h"
 #include "s3/front/frontend.h"
 #include "s3/front/operations.h"
@@ -50,12 +50,12 @@ void describe_slow_down(Reply& reply, int status, runtime::Random& random) {
     reply.header("x-amz-retry-after", std::to_string(500 + random.below(1000)));
 }
 
-limit::Moment WaitingRoom::moment() const {
+limit::LoadSnapshot AdmissionQueue::moment() const {
     const objects::Service* const objects = context_->objects;
     return {world().clock.now().us, objects != nullptr ? objects->memory_used() : 0};
 }
 
-runtime::Task<void> WaitingRoom::wait_for_place(NodeLimits::Ticket* ticket) {
+runtime::Task<void> AdmissionQueue::wait_for_slot(NodeLimits::Ticket* ticket) {
     runtime::Event& decided = ticket->decided.emplace();
     ++waiting_;
     if (gate_.count() == 0) runtime::spawn(world().executor, gate_, "limiter tick", tick(this));
@@ -63,15 +63,15 @@ runtime::Task<void> WaitingRoom::wait_for_place(NodeLimits::Ticket* ticket) {
     --waiting_;
 }
 
-runtime::Task<void> WaitingRoom::tick(WaitingRoom* room) {
+runtime::Task<void> AdmissionQueue::tick(AdmissionQueue* room) {
     while (room->waiting_ > 0) {
         co_await room->world().clock.sleep(runtime::Micros(limit::kTick));
-        const limit::Moment moment = room->moment();
+        const limit::LoadSnapshot moment = room->moment();
         room->limits_->with_limiter([moment](limit::Limiter& limiter) { limiter.tick(moment); });
     }
 }
 
-std::optional<limit::Rate> WaitingRoom::rate_of(const base::UserId& user) const {
+std::optional<limit::Rate> AdmissionQueue::rate_of(const base::UserId& user) const {
     const auto quota = meta::quota_of(context_->metadata->here(), user);
     if (!quota) return std::nullopt;
     return limit::Rate{quota->requests_per_s(), quota->bytes_per_s()};
@@ -104,26 +104,26 @@ bool Admission::try_enter(const Identity& who, const RequestHead& head, limit::C
     ticket_.is_retry = is_retry(head);
     ticket_.is_sending =
         !head.expect_continue && (head.chunked || head.content_length.value_or(0) > kMaxDrainBytes);
-    return rate_ == limit::Rate{} && try_place();
+    return rate_ == limit::Rate{} && try_take_slot();
 }
 
-bool Admission::try_place() {
-    const limit::Moment moment = room_->moment();
+bool Admission::try_take_slot() {
+    const limit::LoadSnapshot moment = room_->moment();
     room_->limits().with_limiter(
         [&](limit::Limiter& limiter) { is_in_ = limiter.try_enter(&ticket_, moment); });
     if (is_in_) meters().admitted->add();
     return is_in_;
 }
 
-runtime::Task<bool> Admission::wait_for_place() {
-    const limit::Moment moment = room_->moment();
+runtime::Task<bool> Admission::wait_for_slot() {
+    const limit::LoadSnapshot moment = room_->moment();
     TicketState state = TicketState::kOutside;
     room_->limits().with_limiter([this, moment, &state](limit::Limiter& limiter) {
         limiter.enter(&ticket_, moment);
         state = ticket_.state;
     });
     if (state == TicketState::kQueued) {
-        co_await room_->wait_for_place(&ticket_);
+        co_await room_->wait_for_slot(&ticket_);
         room_->limits().with_limiter([this, &state](limit::Limiter&) { state = ticket_.state; });
         const limit::Us waited = room_->world().clock.now().us - moment.now;
         meters().queue_time->observe_us(static_cast<std::uint64_t>(waited));
@@ -132,7 +132,7 @@ runtime::Task<bool> Admission::wait_for_place() {
 }
 
 runtime::Task<S3Result<>> Admission::wait_to_be_let_in() {
-    is_in_ = co_await wait_for_place();
+    is_in_ = co_await wait_for_slot();
     (is_in_ ? meters().admitted : meters().refused_for_overload)->add();
     if (is_in_) co_return S3Result<>();
     static const SharedReason why = reason_saying(
@@ -168,7 +168,7 @@ runtime::Task<S3Result<>> Admission::wait() {
 
 void Admission::leave() {
     if (!std::exchange(is_in_, false)) return;
-    const limit::Moment moment = room_->moment();
+    const limit::LoadSnapshot moment = room_->moment();
     room_->limits().with_limiter([&](limit::Limiter& limiter) { limiter.leave(&ticket_, moment); });
 }
 
@@ -179,9 +179,9 @@ void Admission::begin_client_wait() {
     const limit::Us grace = limit::kClientGrace - ticket_.client_wait;
     ticket_.away_from.store(client_wait_since_ + grace, std::memory_order_relaxed);
     if (grace > 0) return;
-    const limit::Moment moment = room_->moment();
+    const limit::LoadSnapshot moment = room_->moment();
     room_->limits().with_limiter(
-        [&](limit::Limiter& limiter) { limiter.go_away(&ticket_, moment); });
+        [&](limit::Limiter& limiter) { limiter.release_slot_for_slow_client(&ticket_, moment); });
 }
 
 void Admission::end_client_wait() {
@@ -189,7 +189,8 @@ void Admission::end_client_wait() {
     ticket_.away_from.store(limit::kNever, std::memory_order_relaxed);
     ticket_.client_wait += room_->world().clock.now().us - client_wait_since_;
     if (ticket_.client_wait < limit::kClientGrace) return;
-    room_->limits().with_limiter([this](limit::Limiter& limiter) { limiter.come_back(&ticket_); });
+    room_->limits().with_limiter(
+        [this](limit::Limiter& limiter) { limiter.reacquire_slot(&ticket_); });
 }
 
 // An eighth of a second's worth, so that the user's other requests do not wait long behind it.
@@ -224,11 +225,11 @@ runtime::Task<void> Admission::pause() {
     }
     if (turn_bytes_ < kTurnBytes) co_return;
     turn_bytes_ = 0;
-    const limit::Moment moment = room_->moment();
+    const limit::LoadSnapshot moment = room_->moment();
     room_->limits().with_limiter(
         [this, moment](limit::Limiter& limiter) { limiter.end_turn(&ticket_, moment); });
     if (ticket_.work == limit::Class::kSmallWrite) ticket_.work = limit::Class::kLargeWrite;
-    const bool has_place = co_await wait_for_place();
+    const bool has_place = co_await wait_for_slot();
     HAMSTER_ASSERT(has_place);
 }
 
@@ -236,7 +237,7 @@ bool Admission::may_read(std::uint64_t bytes) {
     if (bytes <= kSmallRequestBytes || ticket_.work != limit::Class::kSmallRead) return true;
     leave();
     ticket_.work = limit::Class::kLargeRead;
-    return try_place();
+    return try_take_slot();
 }
 
 runtime::Task<S3Result<>> Admission::wait_as_large_read() { return wait_to_be_let_in(); }

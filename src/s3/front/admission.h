@@ -14,7 +14,7 @@
 #include "s3/front/context.h"
 #include "s3/front/node_limits.h"
 #include "s3/front/request.h"
-#include "s3/wire/pace.h"
+#include "s3/wire/request_throttle.h"
 
 namespace hamster::s3 {
 
@@ -29,16 +29,17 @@ limit::Class class_of(const Operation& operation, const RequestHead& head);
 
 // Where the queued requests of one I/O loop wait for the limiter's decision. While any request
 // waits, it calls the limiter's tick() periodically.
-class WaitingRoom {
+class AdmissionQueue {
   public:
-    WaitingRoom(const Context* context, NodeLimits* limits) : context_(context), limits_(limits) {}
+    AdmissionQueue(const Context* context, NodeLimits* limits)
+        : context_(context), limits_(limits) {}
 
     [[nodiscard]] NodeLimits& limits() const { return *limits_; }
     [[nodiscard]] runtime::World& world() const { return *context_->world; }
-    [[nodiscard]] limit::Moment moment() const;
+    [[nodiscard]] limit::LoadSnapshot moment() const;
 
     // Returns when the queued ticket has been admitted or rejected.
-    runtime::Task<void> wait_for_place(NodeLimits::Ticket* ticket);
+    runtime::Task<void> wait_for_slot(NodeLimits::Ticket* ticket);
     // Returns the user's rate limit from this node's copy of the metadata; nullopt if it cannot be
     // read.
     [[nodiscard]] std::optional<limit::Rate> rate_of(const base::UserId& user) const;
@@ -50,7 +51,7 @@ class WaitingRoom {
     runtime::Task<void> stop() { return gate_.close(); }
 
   private:
-    static runtime::Task<void> tick(WaitingRoom* room);
+    static runtime::Task<void> tick(AdmissionQueue* room);
 
     const Context* context_;
     NodeLimits* limits_;
@@ -59,11 +60,11 @@ class WaitingRoom {
     runtime::Gate gate_;
 };
 
-// The admission state of one request. It also throttles the request's transfers, as its Pace; those
-// methods do nothing until the request is admitted.
-class Admission final : public Pace {
+// The admission state of one request. It also throttles the request's transfers, as its
+// RequestThrottle; those methods do nothing until the request is admitted.
+class Admission final : public RequestThrottle {
   public:
-    Admission(WaitingRoom* room, const runtime::Stream* client) : room_(room), client_(client) {}
+    Admission(AdmissionQueue* room, const runtime::Stream* client) : room_(room), client_(client) {}
 
     // Tries to admit the request without waiting, which needs no coroutine. If it returns false,
     // call wait().
@@ -88,15 +89,15 @@ class Admission final : public Pace {
     bool follow_rate(limit::Us now);
     // Returns false if the rate limit changed before `until`.
     runtime::Task<bool> sleep_for_rate(limit::Us until);
-    [[nodiscard]] bool try_place();
+    [[nodiscard]] bool try_take_slot();
     // False: refused.
-    runtime::Task<bool> wait_for_place();
+    runtime::Task<bool> wait_for_slot();
     runtime::Task<S3Result<>> wait_to_be_let_in();
     [[nodiscard]] const NodeLimits::Meters& meters() const {
         return room_->limits().meters(ticket_.work);
     }
 
-    WaitingRoom* room_;
+    AdmissionQueue* room_;
     const runtime::Stream* client_;
     NodeLimits::Ticket ticket_;
     base::UserId person_;  // the user whose rate limit applies; zero: none

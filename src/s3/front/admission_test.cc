@@ -147,8 +147,8 @@ TEST_F(AdmissionTest, ADownloadAtALowRateDoesNotLockItsUserOut) {
     EXPECT_TRUE(replies[1].starts_with("HTTP/1.1 200")) << replies[1];
 }
 
-TEST(RefusalBudget, AHundredAtOnceAndThenOneASecond) {
-    RefusalBudget budget;
+TEST(RejectionLogLimiter, AHundredAtOnceAndThenOneASecond) {
+    RejectionLogLimiter budget;
     const runtime::Time start{1'000'000};
     for (int i = 0; i < 100; ++i) EXPECT_EQ(budget.take(start), 0U);
     for (int i = 0; i < 7; ++i) EXPECT_EQ(budget.take(start), std::nullopt);

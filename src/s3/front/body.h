@@ -12,7 +12,7 @@
 #include "objects/service.h"
 #include "proto/records.pb.h"
 #include "s3/wire/error.h"
-#include "s3/wire/pace.h"
+#include "s3/wire/request_throttle.h"
 
 namespace hamster::s3 {
 
@@ -39,7 +39,7 @@ class RequestBody : public objects::BodySource {
 
     // Returns the request's throttle, for handlers that transfer bytes other than the body's. Null:
     // the request has no limits.
-    [[nodiscard]] virtual Pace* pace() const = 0;
+    [[nodiscard]] virtual RequestThrottle* throttle() const = 0;
 };
 
 // The whole body in memory, verified: for XML. More than `limit` bytes: MalformedXML /

@@ -63,9 +63,9 @@ class BodyVerifier final : public RequestBody, public objects::FixedLength {
     [[nodiscard]] std::string md5() const override { return md5_; }
     [[nodiscard]] std::optional<proto::Checksum> checksum() const override;
     [[nodiscard]] const std::optional<S3Error>& failure() const override { return failure_; }
-    [[nodiscard]] Pace* pace() const override { return pace_; }
+    [[nodiscard]] RequestThrottle* throttle() const override { return throttle_; }
 
-    void set_pace(Pace* pace) { pace_ = pace; }
+    void set_throttle(RequestThrottle* throttle) { throttle_ = throttle; }
     [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
 
   private:
@@ -83,7 +83,7 @@ class BodyVerifier final : public RequestBody, public objects::FixedLength {
     ByteSource* source_;
     const AwsChunkedSource* chunked_;
     BodyExpectations expected_;
-    Pace* pace_ = nullptr;
+    RequestThrottle* throttle_ = nullptr;
     proto::ChecksumAlgorithm wanted_ = proto::CHECKSUM_NONE;
     bool wants_md5_ = false;
     std::optional<DigestLane> lane_;       // of a large body, until its end

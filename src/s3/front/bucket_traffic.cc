@@ -16,24 +16,24 @@ BucketTraffic::BucketTraffic(base::Metrics* metrics, runtime::Clock* clock) : cl
     metrics->collect_counters("hamster_s3_bucket_requests_total",
                               "Requests answered, by bucket. At most 200 buckets have a series; "
                               "the rest counts as (other).",
-                              {"bucket"}, collector_of(&Place::requests));
+                              {"bucket"}, collector_of(&Slot::requests));
     metrics->collect_counters("hamster_s3_bucket_received_bytes_total",
                               "Bytes of request bodies received, by bucket.", {"bucket"},
-                              collector_of(&Place::bytes_in));
+                              collector_of(&Slot::bytes_in));
     metrics->collect_counters("hamster_s3_bucket_sent_bytes_total",
                               "Bytes of replies sent, heads included, by bucket.", {"bucket"},
-                              collector_of(&Place::bytes_out));
+                              collector_of(&Slot::bytes_out));
 }
 
-base::Collector BucketTraffic::collector_of(std::atomic<std::uint64_t> Place::* count) {
-    return [this, count](base::Collected& out) {
+base::Collector BucketTraffic::collector_of(std::atomic<std::uint64_t> Slot::* count) {
+    return [this, count](base::SeriesSink& out) {
         const std::int64_t now_s = whole_seconds(clock_->now());
         const auto value_at = [&](std::size_t i) {
             return static_cast<double>((places_.at(i).*count).load(kRelaxed));
         };
-        out.add({std::string(kOther)}, value_at(kPlaces));
+        out.add({std::string(kOther)}, value_at(kSlots));
         const std::lock_guard lock(mutex_);
-        for (std::size_t i = 0; i < kPlaces; ++i) {
+        for (std::size_t i = 0; i < kSlots; ++i) {
             const bool is_shown = now_s < places_.at(i).shown_until_s.load(kRelaxed);
             if (is_shown && !names_.at(i).empty()) out.add({names_.at(i)}, value_at(i));
         }
@@ -42,14 +42,14 @@ base::Collector BucketTraffic::collector_of(std::atomic<std::uint64_t> Place::* 
 
 // A request that another loop counts for the former bucket at this very moment may count for the
 // new one. That is the price of counting without a lock.
-std::size_t BucketTraffic::give_place(const std::string& bucket, std::int64_t now_s) {
-    if (now_s < next_search_s_.load(kRelaxed)) return kPlaces;
+std::size_t BucketTraffic::assign_slot(const std::string& bucket, std::int64_t now_s) {
+    if (now_s < next_search_s_.load(kRelaxed)) return kSlots;
     const std::lock_guard lock(mutex_);
     const auto known = static_cast<std::size_t>(std::ranges::find(names_, bucket) - names_.begin());
-    if (known < kPlaces) return known;  // another loop was faster
-    for (std::size_t i = 0; i < kPlaces; ++i) {
-        Place& place = places_.at(i);
-        const bool has_rested = now_s >= place.shown_until_s.load(kRelaxed) + kRest.count();
+    if (known < kSlots) return known;  // another loop was faster
+    for (std::size_t i = 0; i < kSlots; ++i) {
+        Slot& place = places_.at(i);
+        const bool has_rested = now_s >= place.shown_until_s.load(kRelaxed) + kHiddenFor.count();
         if (!names_.at(i).empty() && !has_rested) continue;
         names_.at(i) = bucket;
         place.requests.store(0, kRelaxed);
@@ -60,7 +60,7 @@ std::size_t BucketTraffic::give_place(const std::string& bucket, std::int64_t no
         return i;
     }
     next_search_s_.store(now_s + kSearchPause.count(), kRelaxed);
-    return kPlaces;
+    return kSlots;
 }
 
 std::size_t BucketTraffic::Tally::place_of(const std::string& bucket) {
@@ -68,29 +68,29 @@ std::size_t BucketTraffic::Tally::place_of(const std::string& bucket) {
         const std::lock_guard lock(traffic_->mutex_);
         edition_ = traffic_->edition_.load(kRelaxed);
         places_.clear();
-        for (std::size_t i = 0; i < kPlaces; ++i) {
+        for (std::size_t i = 0; i < kSlots; ++i) {
             if (!traffic_->names_.at(i).empty()) places_.emplace(traffic_->names_.at(i), i);
         }
     }
     const auto found = places_.find(bucket);
-    return found == places_.end() ? kPlaces : found->second;
+    return found == places_.end() ? kSlots : found->second;
 }
 
 void BucketTraffic::Tally::count(const std::string& bucket, BucketIs bucket_is, runtime::Time now,
                                  std::uint64_t bytes_in, std::uint64_t bytes_out) {
     const std::int64_t now_s = whole_seconds(now);
     std::size_t at = place_of(bucket);
-    if (at == kPlaces && bucket_is == BucketIs::kThere) at = traffic_->give_place(bucket, now_s);
-    if (at < kPlaces) {
+    if (at == kSlots && bucket_is == BucketIs::kThere) at = traffic_->assign_slot(bucket, now_s);
+    if (at < kSlots) {
         std::atomic<std::int64_t>& shown_until_s = traffic_->places_.at(at).shown_until_s;
         const std::int64_t before_s = shown_until_s.load(kRelaxed);
         std::int64_t until_s = before_s;
         if (bucket_is == BucketIs::kThere) until_s = now_s + kIdle.count();
         if (bucket_is == BucketIs::kGone) until_s = std::min(before_s, now_s + kGone.count());
         if (until_s != before_s) shown_until_s.store(until_s, kRelaxed);
-        if (now_s >= until_s) at = kPlaces;  // nobody would see it in a hidden series
+        if (now_s >= until_s) at = kSlots;  // nobody would see it in a hidden series
     }
-    Place& place = traffic_->places_.at(at);
+    Slot& place = traffic_->places_.at(at);
     place.requests.fetch_add(1, kRelaxed);
     if (bytes_in > 0) place.bytes_in.fetch_add(bytes_in, kRelaxed);
     place.bytes_out.fetch_add(bytes_out, kRelaxed);

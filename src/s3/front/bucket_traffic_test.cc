@@ -29,7 +29,7 @@ class Traffic : public ::testing::Test {
         return counts;
     }
     void fill() {
-        for (std::size_t i = 0; i < BucketTraffic::kPlaces; ++i) {
+        for (std::size_t i = 0; i < BucketTraffic::kSlots; ++i) {
             count(fmt::format("b{}", i), kThere, i % 2);
         }
     }
@@ -59,14 +59,14 @@ TEST_F(Traffic, NamesThatMayNotExistTakeNoPlace) {
 TEST_F(Traffic, ADeletedBucketGivesItsPlaceBack) {
     fill();
     count("late", kThere);
-    EXPECT_EQ(shown().size(), BucketTraffic::kPlaces + 1);
+    EXPECT_EQ(shown().size(), BucketTraffic::kSlots + 1);
     EXPECT_EQ(shown()["(other)"], 1);
     count("b7", kGone);
     EXPECT_EQ(shown()["b7"], 2) << "for a last scrape";
     simulator_.run_for(BucketTraffic::kGone + kMoment);
     count("late", kThere);
     EXPECT_FALSE(shown().contains("b7") || shown().contains("late")) << "the place rests";
-    simulator_.run_for(BucketTraffic::kRest);
+    simulator_.run_for(BucketTraffic::kHiddenFor);
     count("late", kThere);
     count("b7", kGone, 1);
     EXPECT_EQ(shown()["late"], 1);
@@ -78,7 +78,7 @@ TEST_F(Traffic, IdleBucketsGiveTheirPlacesBackAndRefusalsKeepNone) {
     simulator_.run_for(BucketTraffic::kIdle - kMoment);
     count("b1", kThere);
     count("b2", kNotKnown);
-    simulator_.run_for(BucketTraffic::kRest + 2 * kMoment);
+    simulator_.run_for(BucketTraffic::kHiddenFor + 2 * kMoment);
     count("late", kThere, 1);
     count("b2", kNotKnown);
     EXPECT_EQ(shown(), (Counts{{"(other)", 1}, {"b1", 2}, {"late", 1}}));
@@ -94,7 +94,7 @@ TEST_F(Traffic, NoSeriesGoesDownBetweenTwoScrapes) {
         }
         simulator_.run_for(std::chrono::minutes(1));
         const Counts now = shown();
-        ASSERT_LE(now.size(), BucketTraffic::kPlaces + 1);
+        ASSERT_LE(now.size(), BucketTraffic::kSlots + 1);
         for (const auto& [name, value] : now) ASSERT_GE(value, before[name]) << name;
         before = now;
     }

@@ -36,7 +36,7 @@ class RememberedBody final : public RequestBody {
     [[nodiscard]] const std::optional<S3Error>& failure() const override {
         return body_->failure();
     }
-    [[nodiscard]] Pace* pace() const override { return body_->pace(); }
+    [[nodiscard]] RequestThrottle* throttle() const override { return body_->throttle(); }
 
     [[nodiscard]] const std::string& start() const { return start_; }
 
@@ -48,7 +48,7 @@ class RememberedBody final : public RequestBody {
 }  // namespace
 
 std::optional<base::LogRecord> change_record(std::string_view operation,
-                                             std::string_view error_code, const Changer& by,
+                                             std::string_view error_code, const RequestSender& by,
                                              Context* context) {
     const bool is_anonymous = by.identity.is_anonymous();
     if (is_anonymous && !error_code.empty()) return std::nullopt;
@@ -80,7 +80,7 @@ runtime::Task<S3Result<Reply>> run_bucket_change(Context* context, const Verifie
     const VerifiedRequest remembering = request->with_document(&remembered.start());
     auto reply = co_await request->operation().handler(context, &remembering, &remembered);
     const std::string_view error_code = reply ? "" : row_of(reply.error().code).name;
-    const Changer by{request->head(), request->identity(), request->request_id(), "s3"};
+    const RequestSender by{request->head(), request->identity(), request->request_id(), "s3"};
     if (auto record = change_record(request->operation().name, error_code, by, context)) {
         record->text("bucket", request->bucket());
         record->object("arguments", boost::json::serialize(headers_of_change(request->head())));

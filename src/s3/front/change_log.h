@@ -1,7 +1,7 @@
 // Writes a log line for each administrative change that arrives at the S3 address: creating and
 // deleting buckets, and all their settings. This logging is always on, so an unauthenticated client
 // must not be able to flood it: an anonymous request gets a line only if it succeeds, and lines
-// about failures are rate-limited (refusal_budget.h). May be called on any I/O loop.
+// about failures are rate-limited (rejection_log_limiter.h). May be called on any I/O loop.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ namespace hamster::s3 {
 // Returns the common fields of the line: the operation, the caller and the client's address.
 // `error_code` is empty after a success. Returns nullopt if no line is to be written.
 std::optional<base::LogRecord> change_record(std::string_view operation,
-                                             std::string_view error_code, const Changer& by,
+                                             std::string_view error_code, const RequestSender& by,
                                              Context* context);
 
 bool changes_bucket(const Operation& operation);

@@ -17,7 +17,7 @@
 #include "runtime/world.h"
 #include "s3/auth/policy_cache.h"
 #include "s3/front/body.h"
-#include "s3/front/refusal_budget.h"
+#include "s3/front/rejection_log_limiter.h"
 #include "s3/front/request.h"
 #include "s3/wire/reply.h"
 
@@ -66,7 +66,7 @@ struct Context {
     const std::atomic<std::uint64_t>* generation = nullptr;
     QueryService* queries = nullptr;  // IAM and STS; null: there are none
     PolicyCache policies = {};
-    RefusalBudget refused_changes = {};
+    RejectionLogLimiter refused_changes = {};
     std::uint64_t no_quotas_at = 0;  // the last `generation` at which nobody had a quota
     AuditSink* audit = nullptr;      // null: refusals and reads leave no records
     bool is_of_console = false;      // its requests come through the console's address

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::s3 {
 
@@ -71,8 +71,8 @@ std::vector<std::string> header_names(std::string_view list) {
 
 }  // namespace
 
-CorsQuestion cors_question(const RequestHead& head) {
-    CorsQuestion out;
+CorsRequest parse_cors_request(const RequestHead& head) {
+    CorsRequest out;
     const auto origin = head.header("origin");
     out.is_of_browser = origin || head.header("user-agent").value_or("").starts_with("Mozilla/");
     if (!origin) return out;
@@ -84,7 +84,7 @@ CorsQuestion cors_question(const RequestHead& head) {
     return out;
 }
 
-const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& question) {
+const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsRequest& question) {
     if (question.headers.size() > kMaxHeadersAsked) return nullptr;
     for (const proto::Cors::Rule& rule : cors.rules()) {
         const bool fits_all =
@@ -99,7 +99,7 @@ const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& 
 }
 
 void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
-                      const proto::Cors::Rule* rule, const CorsQuestion& question) {
+                      const proto::Cors::Rule* rule, const CorsRequest& question) {
     headers.emplace_back("Vary",
                          "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
     if (rule == nullptr) return;
@@ -119,8 +119,7 @@ void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
 }
 
 bool add_default_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
-                              const proto::ClusterSettings& settings,
-                              const CorsQuestion& question) {
+                              const proto::ClusterSettings& settings, const CorsRequest& question) {
     if (settings.cors_origins().empty()) return false;
     if (question.origin.empty() || !allows_origin(settings.cors_origins(), question.origin)) {
         add_cors_headers(headers, nullptr, question);

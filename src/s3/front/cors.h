@@ -14,7 +14,7 @@
 namespace hamster::s3 {
 
 // The CORS fields of a request. `origin` is empty if it is not a cross-origin request.
-struct CorsQuestion {
+struct CorsRequest {
     std::string origin;
     std::string method;                // of the request, or that a preflight asks for
     std::vector<std::string> headers;  // lower case
@@ -22,19 +22,19 @@ struct CorsQuestion {
     // that has one.
     bool is_of_browser = false;
 };
-CorsQuestion cors_question(const RequestHead& head);
+CorsRequest parse_cors_request(const RequestHead& head);
 
 // Returns the first rule that allows the request, or null.
-const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsQuestion& question);
+const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsRequest& question);
 
 // Adds Access-Control-* and Vary. If `rule` is null, it adds only Vary, because other origins may
 // get another response.
 void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
-                      const proto::Cors::Rule* rule, const CorsQuestion& question);
+                      const proto::Cors::Rule* rule, const CorsRequest& question);
 
 // The same for a bucket without rules, by the setting cors-origins. As in MinIO, a page may use all
 // methods and headers, and see all of `headers`. False: it is not allowed.
 bool add_default_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
-                              const proto::ClusterSettings& settings, const CorsQuestion& question);
+                              const proto::ClusterSettings& settings, const CorsRequest& question);
 
 }  // namespace hamster::s3

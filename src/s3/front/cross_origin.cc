@@ -6,7 +6,7 @@ namespace hamster::s3 {
 
 namespace {
 
-std::unexpected<S3Error> forbidden(std::string message, const CorsQuestion& question, Level level) {
+std::unexpected<S3Error> forbidden(std::string message, const CorsRequest& question, Level level) {
     S3Error error{ErrorCode::kAccessForbidden, "CORSResponse: " + std::move(message), {}, {}};
     error.details.emplace_back("Method", question.method.empty() ? "OPTIONS" : question.method);
     error.details.emplace_back("ResourceType", level == Level::kObject ? "OBJECT" : "BUCKET");
@@ -25,7 +25,7 @@ Result<std::optional<proto::Cors>> cors_rules_of(const meta::View& view,
     return setting->cors();
 }
 
-S3Result<Reply> preflight_without_rules(const meta::View& view, const CorsQuestion& question,
+S3Result<Reply> preflight_without_rules(const meta::View& view, const CorsRequest& question,
                                         Level level) {
     const auto settings = view.settings();
     if (!settings) return std::unexpected(from_error(settings.error()));
@@ -41,7 +41,7 @@ S3Result<Reply> preflight_without_rules(const meta::View& view, const CorsQuesti
 }  // namespace
 
 runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address address,
-                                                CorsQuestion question) {
+                                                CorsRequest question) {
     if (question.origin.empty()) {
         co_return refuse(ErrorCode::kBadRequest,
                          "Insufficient information. Origin request header needed.");
@@ -68,7 +68,7 @@ runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address addres
     co_return reply;
 }
 
-void add_cross_origin(Context* context, const std::string& bucket, const CorsQuestion& question,
+void add_cross_origin(Context* context, const std::string& bucket, const CorsRequest& question,
                       Reply& reply) {
     const meta::View view = context->metadata->here();  // no question to other nodes
     const auto rules = cors_rules_of(view, bucket);

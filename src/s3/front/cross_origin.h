@@ -15,10 +15,10 @@ namespace hamster::s3 {
 // OPTIONS. BadRequest without Origin; AccessForbidden when no rule fits, whether or not there is
 // such a bucket.
 runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address address,
-                                                CorsQuestion question);
+                                                CorsRequest question);
 
 // Adds what they say about a reply to `question`. `bucket` may be empty.
-void add_cross_origin(Context* context, const std::string& bucket, const CorsQuestion& question,
+void add_cross_origin(Context* context, const std::string& bucket, const CorsRequest& question,
                       Reply& reply);
 
 }  // namespace hamster::s3

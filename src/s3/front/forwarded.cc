@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {

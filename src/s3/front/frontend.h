@@ -10,25 +10,25 @@
 #include "runtime/world.h"
 #include "s3/auth/authenticator.h"
 #include "s3/front/admission.h"
+#include "s3/front/connection_balancer.h"
+#include "s3/front/connection_limiter.h"
 #include "s3/front/context.h"
 #include "s3/front/digest_lane.h"
-#include "s3/front/places.h"
 #include "s3/front/request_metrics.h"
 #include "s3/front/slow_readers.h"
-#include "s3/front/spread.h"
 #include "s3/wire/http_body.h"
 #include "s3/wire/reply_head.h"
 
 namespace hamster::s3 {
 
-class Door;
+class Endpoint;
 
 struct ServerOptions {
     // Shared by all loops of the node. If one is null, the server creates its own, with the
     // defaults.
-    std::shared_ptr<Places> places;
+    std::shared_ptr<ConnectionLimiter> places;
     std::shared_ptr<NodeLimits> limits;
-    std::shared_ptr<Spread> spread;
+    std::shared_ptr<ConnectionBalancer> spread;
     int shed_status = 503;    // of SlowDown; or 429
     DigestBatchers batchers;  // shared between the node's loops, through copies of these options
 
@@ -44,8 +44,8 @@ struct ServerOptions {
     runtime::Micros linger = std::chrono::seconds(30);
 
     BucketTraffic* traffic = nullptr;  // of the whole node; null: nothing is counted by bucket
-    Door* door = nullptr;         // this loop's; it gets every request. Null: they are S3 requests
-    Door* minio_admin = nullptr;  // of this loop, for MinIO's admin API. Null: that is off
+    Endpoint* endpoint = nullptr;  // this loop's; it gets every request. Null: they are S3 requests
+    Endpoint* minio_admin = nullptr;  // of this loop, for MinIO's admin API. Null: that is off
     // Whether the cluster can do without this node. Empty: it cannot.
     std::function<runtime::Task<bool>()> may_stop = {};
     bool serves_websites = false;  // instead of S3
@@ -69,7 +69,7 @@ struct Frontend {
     RequestMetrics* metrics;
     ReplyHead* reply_head;
     SlowReaders* slow_readers;
-    WaitingRoom* waiting_room;
+    AdmissionQueue* admission_queue;
     ServerOptions options;
 };
 

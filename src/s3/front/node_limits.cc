@@ -29,7 +29,7 @@ NodeLimits::NodeLimits(limit::Options options, base::Metrics* metrics, runtime::
 
 void NodeLimits::add_gauges(base::Metrics* metrics) {
     const auto by_class = [this](auto figure) {
-        return [this, figure](base::Collected& out) {
+        return [this, figure](base::SeriesSink& out) {
             const std::lock_guard lock(mutex_);
             for (const limit::Class work : limit::kClasses) {
                 out.add({std::string(limit::name_of(work))},
@@ -37,14 +37,14 @@ void NodeLimits::add_gauges(base::Metrics* metrics) {
             }
         };
     };
-    using Figures = limit::Limiter::Figures;
+    using ClassStats = limit::Limiter::ClassStats;
     metrics->collect_gauges("hamster_limit_requests", "How many requests may work at once",
-                            {"class"}, by_class(&Figures::limit));
+                            {"class"}, by_class(&ClassStats::limit));
     metrics->collect_gauges("hamster_limit_working_requests",
                             "Requests that work now; not those that wait for a slow client",
-                            {"class"}, by_class(&Figures::working));
+                            {"class"}, by_class(&ClassStats::working));
     metrics->collect_gauges("hamster_limit_queued_requests", "Requests that wait for their turn",
-                            {"class"}, by_class(&Figures::queued));
+                            {"class"}, by_class(&ClassStats::queued));
     metrics->gauge_fn("hamster_s3_listeners", "Clients that listen for events here", [this] {
         const std::lock_guard lock(mutex_);
         return static_cast<double>(listeners_.size());
@@ -84,7 +84,7 @@ bool NodeLimits::is_overloaded() const {
     return until != 0 && clock_->now().us < until;
 }
 
-limit::Delays NodeLimits::delays(bool disturbs) {
+limit::LatencyCounts NodeLimits::delays(bool disturbs) {
     const std::lock_guard lock(mutex_);
     return limiter_.delays(disturbs, clock_->now().us);
 }

@@ -103,7 +103,7 @@ class NodeLimits {
     // Background work slows down while this is true.
     [[nodiscard]] bool is_overloaded() const;
     // Calls limit::Limiter::delays() under the lock.
-    limit::Delays delays(bool disturbs);
+    limit::LatencyCounts delays(bool disturbs);
     // Returns for how many seconds the node has been shedding load; 0 if it is not.
     [[nodiscard]] std::uint64_t shedding_s() const;
 

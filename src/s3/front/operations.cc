@@ -22,7 +22,7 @@
 #include "s3/ops/bucket/get_bucket_location.h"
 #include "s3/ops/bucket/head_bucket.h"
 #include "s3/ops/bucket/public_access.h"
-#include "s3/ops/bucket/unset_setting.h"
+#include "s3/ops/bucket/unsupported_setting.h"
 #include "s3/ops/foreign/replicas.h"
 #include "s3/ops/foreign/site_messages.h"
 #include "s3/ops/listing/list_buckets.h"

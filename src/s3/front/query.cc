@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::s3 {
 

@@ -4,8 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/digest.h"
 #include "s3/auth/auth_header.h"
 #include "s3/minio/extensions.h"

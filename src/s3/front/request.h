@@ -71,7 +71,7 @@ struct Identity {
     bool is_of_account = false;
     // A fingerprint of the root secret that signed the request, or from which its temporary key was
     // issued. Never stored.
-    std::uint64_t root_print = 0;
+    std::uint64_t root_fingerprint = 0;
     // The rates of the user behind the key (Rights::person), on this node. 0: no limit.
     std::uint64_t requests_per_s = 0;
     std::uint64_t bytes_per_s = 0;
@@ -94,7 +94,9 @@ struct Signing {
     std::optional<std::uint64_t> signed_ms = {};  // URLs and forms of version 2 do not say it
     std::string payload = "UNSIGNED-PAYLOAD";     // what the signature says about the body
     // Whether it is a presigned URL or form, which anyone who holds it can send.
-    [[nodiscard]] bool is_link() const { return place == Place::kQuery || place == Place::kForm; }
+    [[nodiscard]] bool is_presigned_or_form() const {
+        return place == Place::kQuery || place == Place::kForm;
+    }
 };
 
 class Authenticator;

@@ -9,7 +9,7 @@ namespace hamster::s3 {
 namespace {
 
 // A refusal may come before anybody has looked for the bucket.
-BucketIs bucket_after(const Operation* operation, const Ending& ending) {
+BucketIs bucket_after(const Operation* operation, const RequestOutcome& ending) {
     if (operation == nullptr) return BucketIs::kNotKnown;
     if (ending.status < 400) {
         return operation->name == "DeleteBucket" ? BucketIs::kGone : BucketIs::kThere;
@@ -52,7 +52,7 @@ base::Counter& RequestMetrics::requests(PerOperation& row, std::string_view name
 }
 
 void RequestMetrics::finished(const Operation* operation, const std::string& bucket,
-                              runtime::Time now, const Ending& ending) {
+                              runtime::Time now, const RequestOutcome& ending) {
     const std::string_view name = operation != nullptr ? operation->name : "Unknown";
     PerOperation& row =
         operation != nullptr
@@ -65,11 +65,11 @@ void RequestMetrics::finished(const Operation* operation, const std::string& buc
     }
 }
 
-void RequestMetrics::finished_query(const std::string& name, const Ending& ending) {
+void RequestMetrics::finished_query(const std::string& name, const RequestOutcome& ending) {
     count(queries_[name], name, ending);
 }
 
-void RequestMetrics::count(PerOperation& row, std::string_view name, const Ending& ending) {
+void RequestMetrics::count(PerOperation& row, std::string_view name, const RequestOutcome& ending) {
     if (row.duration == nullptr) {
         row.duration = &metrics_->histogram("hamster_s3_request_duration_seconds",
                                             "From the end of the head to the end of the reply.",

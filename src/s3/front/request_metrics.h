@@ -17,7 +17,7 @@ namespace hamster::s3 {
 struct Operation;
 
 // The outcome of a request, for metrics, the access log and traces.
-struct Ending {
+struct RequestOutcome {
     int status = 0;
     std::string_view error_code = {};
     bool is_whole = true;  // all of the reply was sent
@@ -33,9 +33,9 @@ class RequestMetrics {
 
     // `operation` null: refused before it had one. `bucket` empty: it names none.
     void finished(const Operation* operation, const std::string& bucket, runtime::Time now,
-                  const Ending& ending);
+                  const RequestOutcome& ending);
     // `name` as in QueryName.
-    void finished_query(const std::string& name, const Ending& ending);
+    void finished_query(const std::string& name, const RequestOutcome& ending);
     // Shared by all loops of the node, so their values bound the whole node.
     base::Gauge& in_flight() { return in_flight_; }
     base::Gauge& connections() { return connections_; }
@@ -50,7 +50,7 @@ class RequestMetrics {
         std::vector<PerStatus> statuses;  // few; found by a linear scan
     };
     base::Counter& requests(PerOperation& row, std::string_view name, int status);
-    void count(PerOperation& row, std::string_view name, const Ending& ending);
+    void count(PerOperation& row, std::string_view name, const RequestOutcome& ending);
 
     base::Metrics* metrics_;
     base::Gauge& in_flight_;

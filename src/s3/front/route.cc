@@ -4,8 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/auth/sigv2.h"
 #include "s3/front/operations.h"
 #include "s3/front/query_headers.h"

@@ -19,17 +19,18 @@ Server::Server(Context* context, CredentialSource* credentials, Handler handler,
                ServerOptions options)
     : context_(context),
       authenticator_(context->world, context->settings, credentials),
-      metrics_(context->metrics, options.traffic, options.door != nullptr),
-      places_(options.places ? options.places
-                             : std::make_shared<Places>(kMostConnections, context->metrics)),
+      metrics_(context->metrics, options.traffic, options.endpoint != nullptr),
+      places_(options.places
+                  ? options.places
+                  : std::make_shared<ConnectionLimiter>(kMostConnections, context->metrics)),
       limits_(options.limits ? options.limits
                              : std::make_shared<NodeLimits>(limit::Options{}, context->metrics,
                                                             &context->world->clock)),
-      spread_(options.spread ? options.spread : std::make_shared<Spread>()),
-      seat_(spread_->add(this)),
-      waiting_room_(context, limits_.get()),
-      frontend_{context,      &authenticator_, handler,        &metrics_,
-                &reply_head_, &slow_readers_,  &waiting_room_, std::move(options)} {}
+      balancer_(options.spread ? options.spread : std::make_shared<ConnectionBalancer>()),
+      own_loop_(balancer_->add(this)),
+      admission_queue_(context, limits_.get()),
+      frontend_{context,      &authenticator_, handler,           &metrics_,
+                &reply_head_, &slow_readers_,  &admission_queue_, std::move(options)} {}
 
 Server::~Server() = default;
 
@@ -47,7 +48,7 @@ runtime::Task<void> Server::accept_loop(Server* server) {
         }
         auto stream = co_await server->listener_->accept();
         if (stream && !server->draining_) {
-            Server* const chosen = server->spread_->choose(server->seat_)->server;
+            Server* const chosen = server->balancer_->choose(server->own_loop_)->server;
             if (chosen == server) {
                 server->begin_session(std::move(*stream));
             } else {
@@ -73,48 +74,48 @@ runtime::Task<void> Server::take_over(Server* server, std::unique_ptr<runtime::S
     co_return;
 }
 
-std::shared_ptr<Place> Server::place_for(runtime::Stream* stream) {
-    auto place = draining_ ? nullptr : places_->enter(context_->world, stream);
-    if (place == nullptr) {
+std::shared_ptr<ConnectionSlot> Server::take_slot(runtime::Stream* stream) {
+    auto slot = draining_ ? nullptr : places_->enter(context_->world, stream);
+    if (slot == nullptr) {
         stream->close();
-        --seat_->connections;
+        --own_loop_->connections;
     } else {
         metrics_.connections().add(1);
     }
-    return place;
+    return slot;
 }
 
 void Server::serve(std::unique_ptr<runtime::Stream> stream) {
-    ++seat_->connections;
+    ++own_loop_->connections;
     begin_session(std::move(stream));
 }
 
 void Server::begin_session(std::unique_ptr<runtime::Stream> stream) {
-    auto place = place_for(stream.get());
-    if (place == nullptr) return;
+    auto slot = take_slot(stream.get());
+    if (slot == nullptr) return;
     runtime::spawn(context_->world->executor, gate_, "s3 session",
-                   run_session(this, std::move(stream), std::move(place)));
+                   run_session(this, std::move(stream), std::move(slot)));
 }
 
 runtime::Task<void> Server::serve_to_end(std::unique_ptr<runtime::Stream> stream) {
-    ++seat_->connections;
-    auto place = place_for(stream.get());
-    if (place == nullptr) co_return;
+    ++own_loop_->connections;
+    auto slot = take_slot(stream.get());
+    if (slot == nullptr) co_return;
     gate_.enter();
-    co_await run_session(this, std::move(stream), std::move(place));
+    co_await run_session(this, std::move(stream), std::move(slot));
     gate_.leave();
 }
 
 runtime::Task<void> Server::run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
-                                        std::shared_ptr<Place> place) {
-    Session session(&server->frontend_, std::move(stream), place.get());
+                                        std::shared_ptr<ConnectionSlot> slot) {
+    Session session(&server->frontend_, std::move(stream), slot.get());
     const std::uint64_t id = server->arrivals_++;
     server->sessions_.emplace(id, &session);
     if (server->draining_) session.stop();
     co_await session.run();
-    place->leave();
+    slot->leave();
     server->sessions_.erase(id);
-    --server->seat_->connections;
+    --server->own_loop_->connections;
     server->metrics_.connections().add(-1);
 }
 
@@ -128,9 +129,9 @@ runtime::Task<void> Server::drain(runtime::Micros limit) {
         co_await clock.sleep(kDrainLook);
     }
     for (const auto& [id, session] : sessions_) session->abort();
-    waiting_room_.end_sleeps();
+    admission_queue_.end_sleeps();
     co_await gate_.close();
-    co_await waiting_room_.stop();
+    co_await admission_queue_.stop();
 }
 
 }  // namespace hamster::s3

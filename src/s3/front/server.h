@@ -1,7 +1,7 @@
 // The S3 server of one I/O loop; a node runs one on each loop. It accepts connections, hands some
-// to the servers of less busy loops (spread.h), and runs a Session for each connection that the
-// node's connection limiter admits (places.h). Call it only on its own loop, and drain() it before
-// destroying it.
+// to the servers of less busy loops (connection_balancer.h), and runs a Session for each connection
+// that the node's connection limiter admits (connection_limiter.h). Call it only on its own loop,
+// and drain() it before destroying it.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,8 @@ class Server {
     Server& operator=(const Server&) = delete;
     ~Server();
 
-    // Begins to accept. Call once, on the loop of the context, when all servers of its Spread are
-    // made. None of them may be destroyed before all are drained.
+    // Begins to accept. Call once, on the loop of the context, when all servers of its
+    // ConnectionBalancer are made. None of them may be destroyed before all are drained.
     void start(std::unique_ptr<runtime::Listener> listener);
     // Serves one connection that came another way (tests).
     void serve(std::unique_ptr<runtime::Stream> stream);
@@ -38,25 +38,25 @@ class Server {
 
   private:
     // Takes a connection slot. If there is none, closes the stream and returns null.
-    std::shared_ptr<Place> place_for(runtime::Stream* stream);
+    std::shared_ptr<ConnectionSlot> take_slot(runtime::Stream* stream);
     static runtime::Task<void> accept_loop(Server* server);
     static runtime::Task<void> pass_on(Server* to, std::unique_ptr<runtime::Stream> stream);
     static runtime::Task<void> take_over(Server* server, std::unique_ptr<runtime::Stream> stream);
-    // The connection must already be counted in `seat_`.
+    // The connection must already be counted in `own_loop_`.
     void begin_session(std::unique_ptr<runtime::Stream> stream);
     static runtime::Task<void> run_session(Server* server, std::unique_ptr<runtime::Stream> stream,
-                                           std::shared_ptr<Place> place);
+                                           std::shared_ptr<ConnectionSlot> slot);
 
     Context* context_;
     Authenticator authenticator_;
     RequestMetrics metrics_;
     ReplyHead reply_head_;
     SlowReaders slow_readers_;
-    std::shared_ptr<Places> places_;
+    std::shared_ptr<ConnectionLimiter> places_;
     std::shared_ptr<NodeLimits> limits_;
-    std::shared_ptr<Spread> spread_;
-    Spread::Seat* seat_;
-    WaitingRoom waiting_room_;
+    std::shared_ptr<ConnectionBalancer> balancer_;
+    ConnectionBalancer::LoopLoad* own_loop_;
+    AdmissionQueue admission_queue_;
     Frontend frontend_;
     std::unique_ptr<runtime::Listener> listener_;
     std::map<std::uint64_t, Session*> sessions_;  // by arrival

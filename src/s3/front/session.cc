@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "s3/audit/notes.h"
+#include "s3/audit/records.h"
 #include "s3/auth/payload.h"
 #include "s3/front/address.h"
 #include "s3/front/cross_origin.h"
@@ -15,8 +15,8 @@
 #include "s3/front/route.h"
 #include "s3/minio/first_slash.h"
 #include "s3/minio/routes.h"
+#include "s3/website/browser_request.h"
 #include "s3/website/serve.h"
-#include "s3/website/visit.h"
 
 namespace hamster::s3 {
 
@@ -30,7 +30,7 @@ std::string request_id_of(std::uint64_t number) {
 }
 
 // A person who has typed the address into a browser.
-bool is_a_visitor(const RequestHead& head, const Address& address) {
+bool is_browser_request(const RequestHead& head, const Address& address) {
     return address.level == Level::kService && head.query.empty() &&
            !head.header("authorization") &&
            head.header("accept").value_or("").starts_with("text/html");
@@ -85,10 +85,10 @@ void trace_for_minio(const RequestHead& head, TraceEntry* entry) {
 
 }  // namespace
 
-Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place)
+Session::Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, ConnectionSlot* slot)
     : frontend_(frontend),
       stream_(std::move(stream)),
-      place_(place),
+      place_(slot),
       client_(without_port(stream_->peer())) {}
 
 void Session::stop() {
@@ -188,7 +188,7 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     if (exchange.log) exchange.log->note_head(*head, frontend_->context->settings->proxies);
     if (exchange.trace) exchange.trace->note_head(*head);
     const bool waits_behind_traefik = head->expect_continue && head->header("x-forwarded-server");
-    Admission admission(frontend_->waiting_room, stream_.get());
+    Admission admission(frontend_->admission_queue, stream_.get());
     exchange.admission = &admission;
     HttpBody http(&world(), stream_.get(), &received_, *head, frontend_->options.body, &admission);
 
@@ -282,7 +282,7 @@ Reply Session::answer_ready_check() const {
 }
 
 runtime::Task<S3Result<>> Session::measure_body(RequestHead* head, HttpBody* http) {
-    const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
+    const NodeLimits::EarlyBody early(&frontend_->admission_queue->limits());
     if (!early.fits()) co_return refuse(ErrorCode::kSlowDown);
     CO_TRY_ASSIGN(head->content_length, co_await http->measure(kMaxMeasuredBodyBytes));
     head->chunked = !head->content_length;
@@ -295,9 +295,9 @@ runtime::Task<S3Result<>> Session::measure_body(RequestHead* head, HttpBody* htt
 
 runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead* head,
                                                 HttpBody* http) {
-    if (frontend_->options.door != nullptr) {
-        auto reply =
-            co_await perform_at_door(frontend_->options.door, exchange, std::move(*head), http);
+    if (frontend_->options.endpoint != nullptr) {
+        auto reply = co_await perform_at_endpoint(frontend_->options.endpoint, exchange,
+                                                  std::move(*head), http);
         co_return reply;
     }
     const Settings& settings = *frontend_->context->settings;
@@ -306,9 +306,9 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         co_return answer_ready_check();
     }
     if (may_be_for_minio(*head)) {
-        Door* const door = co_await door_for_minio(frontend_, head);
-        if (door != nullptr) {
-            auto reply = co_await perform_at_door(door, exchange, std::move(*head), http);
+        Endpoint* const endpoint = co_await endpoint_for_minio(frontend_, head);
+        if (endpoint != nullptr) {
+            auto reply = co_await perform_at_endpoint(endpoint, exchange, std::move(*head), http);
             co_return reply;
         }
         auto reply = co_await answer_for_minio(frontend_, head);
@@ -325,7 +325,7 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     if (exchange->log) exchange->log->note_address(address);
     if (exchange->trace) exchange->trace->note_address(*head, address);
     if (address.is_in_host) exchange->host_advice = advice_on_bucket_host(*head, settings);
-    exchange->cors = cors_question(*head);
+    exchange->cors = parse_cors_request(*head);
     if (head->method == "OPTIONS" && (!address.bucket.empty() || !exchange->cors.method.empty())) {
         auto reply = co_await answer_preflight(frontend_->context, address, exchange->cors);
         co_return reply;
@@ -339,7 +339,7 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         auto reply = co_await perform_form(exchange, std::move(*head), std::move(address), http);
         co_return reply;
     }
-    const bool is_visit = is_a_visitor(*head, address);
+    const bool is_visit = is_browser_request(*head, address);
     if (is_visit && !settings.console_url.empty()) co_return send_visitor_to(settings.console_url);
     if (needs_measuring(*head)) [[unlikely]] {
         CO_TRY(co_await measure_body(head, http));
@@ -347,7 +347,8 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     auto verified = co_await frontend_->authenticator->verify(head, &address, exchange->request_id);
     if (!verified && is_audited(*frontend_->context)) {
         const auto meant = route(*head, address.level);
-        if (auto stranger = stranger_of(*exchange, *head, meant ? (*meant)->name : head->method)) {
+        if (auto stranger = unauthenticated_caller_of(*exchange, *head,
+                                                      meant ? (*meant)->name : head->method)) {
             note_unverified(*frontend_->context, std::move(*stranger), verified.error(),
                             {address.bucket, address.key});
         }
@@ -372,7 +373,7 @@ runtime::Task<S3Result<Reply>> Session::perform_for_website(Exchange* exchange, 
     exchange->bucket = address.bucket;
     if (exchange->log) exchange->log->note_address(address);
     if (exchange->trace) exchange->trace->note_address(*head, address);
-    exchange->cors = cors_question(*head);
+    exchange->cors = parse_cors_request(*head);
     S3Result<Reply> reply;
     if (head->method == "OPTIONS") {
         reply = co_await website::serve_preflight(context, address, exchange->cors);
@@ -387,12 +388,13 @@ runtime::Task<S3Result<Reply>> Session::perform_for_website(Exchange* exchange, 
     co_return reply;
 }
 
-std::optional<proto::Caller> Session::stranger_of(const Exchange& exchange, const RequestHead& head,
-                                                  std::string_view operation,
-                                                  std::string_view api) const {
+std::optional<proto::Caller> Session::unauthenticated_caller_of(const Exchange& exchange,
+                                                                const RequestHead& head,
+                                                                std::string_view operation,
+                                                                std::string_view api) const {
     const Context& context = *frontend_->context;
     if (!is_audited(context)) return std::nullopt;
-    proto::Caller stranger = stranger_at(head, exchange.request_id, *context.settings);
+    proto::Caller stranger = unauthenticated_caller(head, exchange.request_id, *context.settings);
     stranger.mutable_operation()->assign(operation);
     stranger.mutable_via()->assign(api);
     return stranger;
@@ -400,7 +402,7 @@ std::optional<proto::Caller> Session::stranger_of(const Exchange& exchange, cons
 
 bool Session::is_crowded() const {
     const objects::Service* objects = frontend_->context->objects;
-    return frontend_->waiting_room->limits().is_half_full() ||
+    return frontend_->admission_queue->limits().is_half_full() ||
            (objects != nullptr && objects->memory_used() > 0.75);
 }
 
@@ -410,12 +412,12 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     const std::string boundary = boundary_of(head.header("content-type").value_or(""));
     if (boundary.empty()) co_return refuse(ErrorCode::kMalformedPostRequest);
     if (!head.chunked && !head.content_length) co_return refuse(ErrorCode::kMissingContentLength);
-    const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
+    const NodeLimits::EarlyBody early(&frontend_->admission_queue->limits());
     if (!early.fits()) co_return refuse(ErrorCode::kSlowDown);
     FormReader form(http, boundary);
     CO_TRY(co_await form.read_fields());
     if (exchange->trace) exchange->trace->note_form(form.fields());
-    auto stranger = stranger_of(*exchange, head, kPostObject.name);
+    auto stranger = unauthenticated_caller_of(*exchange, head, kPostObject.name);
     auto verified = co_await frontend_->authenticator->verify_form(
         std::move(head), std::move(address), form.fields(), form.file_name(), exchange->request_id);
     if (!verified && stranger) {
@@ -438,11 +440,11 @@ Reply Session::refusal_of_query(const Exchange& exchange, const S3Error& error) 
 
 runtime::Task<Reply> Session::perform_query(Exchange* exchange, RequestHead head, HttpBody* http) {
     if (exchange->trace) exchange->trace->note_name({"iam:Unknown"});
-    const NodeLimits::EarlyBody early(&frontend_->waiting_room->limits());
+    const NodeLimits::EarlyBody early(&frontend_->admission_queue->limits());
     if (!early.fits()) co_return refusal_of_query(*exchange, refuse(ErrorCode::kSlowDown).error());
     auto body = co_await read_query_body(http);
     if (!body) co_return refusal_of_query(*exchange, body.error());
-    auto stranger = stranger_of(*exchange, head, "Unknown", "iam");
+    auto stranger = unauthenticated_caller_of(*exchange, head, "Unknown", "iam");
     auto query = co_await frontend_->authenticator->verify_query(std::move(head), std::move(*body),
                                                                  exchange->request_id);
     if (!query && stranger)
@@ -494,7 +496,7 @@ runtime::Task<S3Result<Reply>> Session::run_handler(Exchange* exchange,
     if (is_streaming(verified->payload.mode)) source = &chunked.emplace(source, verified->payload);
     BodyVerifier body(&world(), &frontend_->options.batchers, source, chunked ? &*chunked : nullptr,
                       std::move(*expected));
-    body.set_pace(exchange->admission);
+    body.set_throttle(exchange->admission);
     auto reply = co_await frontend_->handler(frontend_->context, request, &body);
     // A failure of the body takes precedence over the error that the handler derived from it.
     if (const auto& failure = body.failure(); !reply && failure) reply = std::unexpected(*failure);
@@ -575,15 +577,15 @@ runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool 
         }
         base::Bytes rest = piece->bytes();
         do {
-            Admission* const pace = exchange->admission;
-            const base::Bytes part = rest.first(pace->at_once(rest.size()));
+            Admission* const throttle = exchange->admission;
+            const base::Bytes part = rest.first(throttle->at_once(rest.size()));
             rest = rest.subspan(part.size());
             left -= part.size();
             const bool sent = co_await write(exchange, before, part);
             if (!sent) co_return false;
             before = {};
-            pace->count(part.size());
-            if (pace->must_pause(left)) co_await pace->pause();
+            throttle->count(part.size());
+            if (throttle->must_pause(left)) co_await throttle->pause();
         } while (!rest.empty());
         if (left == 0) co_return true;
         piece = co_await reply->stream->next();
@@ -598,7 +600,7 @@ runtime::Task<bool> Session::send_stream(Exchange* exchange, Reply* reply, bool 
 // After an error the last chunk is missing: so the client knows that it has not got everything.
 runtime::Task<bool> Session::send_chunks(Exchange* exchange, Reply* reply, bool close) {
     const bool has_chunks = !exchange->ends_by_close;
-    Admission* const pace = exchange->admission;
+    Admission* const throttle = exchange->admission;
     std::string before = head_of(*exchange, *reply, close);
     for (bool is_first = true;; is_first = false) {
         auto piece = co_await reply->stream->next();
@@ -614,13 +616,13 @@ runtime::Task<bool> Session::send_chunks(Exchange* exchange, Reply* reply, bool 
             before += fmt::format("{:x}\r\n{}", piece->size(), piece->empty() ? "\r\n" : "");
         base::Bytes rest = piece->bytes();
         while (!before.empty() || !rest.empty()) {
-            const base::Bytes part = rest.first(pace->at_once(rest.size()));
+            const base::Bytes part = rest.first(throttle->at_once(rest.size()));
             rest = rest.subspan(part.size());
             const bool sent = co_await write(exchange, base::as_bytes(before), part);
             if (!sent) co_return false;
             before.clear();
-            pace->count(part.size());
-            if (pace->must_pause(kUnknownLength)) co_await pace->pause();
+            throttle->count(part.size());
+            if (throttle->must_pause(kUnknownLength)) co_await throttle->pause();
         }
         if (piece->empty()) co_return true;
         if (has_chunks) before = "\r\n";
@@ -657,7 +659,7 @@ runtime::Task<void> Session::linger() {
 
 void Session::account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in) {
     const runtime::Time now = world().clock.now();
-    Ending& ending = exchange.ending;
+    RequestOutcome& ending = exchange.ending;
     // A listener counts until its answer begins: the hours after that are no slowness.
     const runtime::Time end = exchange.listens_since.value_or(now);
     ending.is_whole = is_sent || exchange.listens_since.has_value();
@@ -666,7 +668,7 @@ void Session::account(Exchange& exchange, bool is_sent, std::uint64_t bytes_in) 
         static_cast<std::uint64_t>(std::max<std::int64_t>(0, (end - exchange.began).count()));
     if (!exchange.query.empty()) {
         frontend_->metrics->finished_query(exchange.query, ending);
-    } else if (!exchange.is_of_door) {
+    } else if (!exchange.is_of_endpoint) {
         frontend_->metrics->finished(exchange.operation, exchange.bucket, now, ending);
     }
     if (exchange.trace) exchange.trace->finish(ending);

@@ -22,8 +22,8 @@ namespace hamster::s3 {
 
 class Session {
   public:
-    // `frontend` and `place` must outlive the session.
-    Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, Place* place);
+    // `frontend` and `slot` must outlive the session.
+    Session(Frontend* frontend, std::unique_ptr<runtime::Stream> stream, ConnectionSlot* slot);
 
     // Returns when the connection has ended. Call once.
     runtime::Task<void> run();
@@ -33,7 +33,7 @@ class Session {
     void abort() { stream_->close(); }
 
   private:
-    class Visitor;
+    class EndpointRequestImpl;
     // What is known of the request being served.
     struct Exchange {
         runtime::Time began;
@@ -46,11 +46,11 @@ class Session {
         const Operation* operation = nullptr;  // null until it is known
         std::string bucket;                    // that the URL names; empty: none
         std::string host_advice;               // an error hint, if the bucket came from Host
-        CorsQuestion cors;
-        std::string query;        // its name, if it is one of IAM or STS
-        bool is_of_door = false;  // an endpoint served it itself: it is no S3 request
-        std::string reply_head;   // of a reply that is no stream, while it is sent
-        Ending ending;
+        CorsRequest cors;
+        std::string query;            // its name, if it is one of IAM or STS
+        bool is_of_endpoint = false;  // an endpoint served it itself: it is no S3 request
+        std::string reply_head;       // of a reply that is no stream, while it is sent
+        RequestOutcome ending;
         std::unique_ptr<AccessEntry> log;   // null while the access log is off
         std::unique_ptr<TraceEntry> trace;  // null while requests are not traced
         Admission* admission = nullptr;     // null: the head was refused
@@ -70,8 +70,8 @@ class Session {
     [[nodiscard]] Reply answer_ready_check() const;
     // Gives `head` the length of a small body that a proxy has sent on in chunks.
     runtime::Task<S3Result<>> measure_body(RequestHead* head, HttpBody* http);
-    runtime::Task<Reply> perform_at_door(Door* door, Exchange* exchange, RequestHead head,
-                                         HttpBody* http);
+    runtime::Task<Reply> perform_at_endpoint(Endpoint* endpoint, Exchange* exchange,
+                                             RequestHead head, HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_form(Exchange* exchange, RequestHead head,
                                                 Address address, HttpBody* http);
     runtime::Task<S3Result<Reply>> perform_for_website(Exchange* exchange, RequestHead* head,
@@ -84,10 +84,9 @@ class Session {
                                                ByteSource* source);
     // Describes the unauthenticated caller for the audit record of a rejection. Returns nullopt if
     // rejections are not audited.
-    [[nodiscard]] std::optional<proto::Caller> stranger_of(const Exchange& exchange,
-                                                           const RequestHead& head,
-                                                           std::string_view operation,
-                                                           std::string_view api = "s3") const;
+    [[nodiscard]] std::optional<proto::Caller> unauthenticated_caller_of(
+        const Exchange& exchange, const RequestHead& head, std::string_view operation,
+        std::string_view api = "s3") const;
     Reply reply_to(const Exchange& exchange, const S3Error& error);
     // Whether the node is busy or short of memory, so that slow readers may be disconnected.
     [[nodiscard]] bool is_crowded() const;
@@ -115,9 +114,9 @@ class Session {
 
     Frontend* frontend_;
     std::unique_ptr<runtime::Stream> stream_;
-    Place* place_;
+    ConnectionSlot* place_;
     std::string client_;  // its address, without the port
-    Received received_;
+    ReceiveBuffer received_;
     bool idle_ = true;           // between requests
     bool is_listening_ = false;  // an endless response is being sent
     bool stopping_ = false;

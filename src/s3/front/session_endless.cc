@@ -8,7 +8,7 @@
 #include <chrono>
 
 #include "base/log.h"
-#include "runtime/lent_stream.h"
+#include "runtime/cross_loop_stream.h"
 #include "s3/front/session.h"
 
 namespace hamster::s3 {
@@ -24,10 +24,10 @@ constexpr std::chrono::seconds kUnreadyAtMost{15};
 }  // namespace
 
 S3Result<> Session::admit_endless(Exchange* exchange, const Identity& who) {
-    if (frontend_->options.door != nullptr) {
+    if (frontend_->options.endpoint != nullptr) {
         return refuse(ErrorCode::kNotImplemented, "Listen for events at the address of S3.");
     }
-    exchange->listening = frontend_->waiting_room->limits().begin_listening(who);
+    exchange->listening = frontend_->admission_queue->limits().begin_listening(who);
     if (exchange->listening) return {};
     return refuse(ErrorCode::kSlowDown,
                   fmt::format("A node takes {} listeners for events, and {} of one user.",
@@ -58,14 +58,15 @@ runtime::Task<bool> Session::follow(Exchange* exchange, EndlessBody* body) {
     while (!stopping_) {
         if (!context->is_ready || context->is_ready()) ready_at = world().clock.now();
         if (world().clock.now() >= ready_at + kUnreadyAtMost) break;
-        auto piece = body->look();
+        auto piece = body->poll();
         if (!piece) {
             LOG_WARN("s3", "request {} ends: {}", exchange->request_id, piece.error().context);
             break;
         }
         if (!piece->text.empty()) {
             // Checked after the poll, so that no event from after the key's revocation is sent.
-            const auto holds = co_await frontend_->authenticator->still_holds(&body->caller());
+            const auto holds =
+                co_await frontend_->authenticator->is_key_still_valid(&body->caller());
             if (!holds) break;
             if (!*holds) co_return true;
             const std::string chunk =

@@ -6,8 +6,8 @@
 #include <span>
 #include <string>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/front/operations.h"
 
 namespace hamster::s3 {

@@ -91,15 +91,15 @@ Reply reply_with_advice(const std::string& advice, bool is_head) {
 
 }  // namespace
 
-runtime::Task<Door*> door_for_minio(const Frontend* frontend, const RequestHead* head) {
-    Door* const door = frontend->options.minio_admin;
-    if (door == nullptr || !is_admin_path(*head)) co_return nullptr;
+runtime::Task<Endpoint*> endpoint_for_minio(const Frontend* frontend, const RequestHead* head) {
+    Endpoint* const endpoint = frontend->options.minio_admin;
+    if (endpoint == nullptr || !is_admin_path(*head)) co_return nullptr;
     const Settings& settings = *frontend->context->settings;
     const auto address = parse_address(*head, settings.domain, settings.public_host);
     if (!address || address->is_in_host) co_return nullptr;
-    if (is_from_admin_client(*head)) co_return door;
+    if (is_from_admin_client(*head)) co_return endpoint;
     const bool is_free = co_await lacks_bucket_minio(frontend->context->metadata, true);
-    co_return is_free ? door : nullptr;
+    co_return is_free ? endpoint : nullptr;
 }
 
 runtime::Task<std::optional<Reply>> answer_for_minio(const Frontend* frontend,

@@ -19,7 +19,7 @@ inline bool may_be_for_minio(const RequestHead& head) {
 
 // Returns the endpoint of MinIO's admin API; null if that is off, or the request is not for it.
 // Both arguments must outlive the task.
-runtime::Task<Door*> door_for_minio(const Frontend* frontend, const RequestHead* head);
+runtime::Task<Endpoint*> endpoint_for_minio(const Frontend* frontend, const RequestHead* head);
 
 // Serves the other paths, without revealing anything that is stored. Returns nullopt if it is an S3
 // request after all. Both arguments must outlive the task.

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "kv/cold_reads.h"
-#include "s3/audit/notes.h"
+#include "s3/audit/records.h"
 #include "s3/auth/principals.h"
 #include "s3/front/operations.h"
 #include "s3/ops/version_ids.h"
@@ -15,8 +15,9 @@ namespace hamster::s3::ops {
 namespace {
 
 // An operation that takes a version has refused a malformed one before it asks.
-Question question_of(const VerifiedRequest& request, const SentFacts* sent) {
-    Question question{&request.operation(), request.bucket(), request.key(), std::nullopt, sent};
+AuthzRequest question_of(const VerifiedRequest& request, const SentFacts* sent) {
+    AuthzRequest question{&request.operation(), request.bucket(), request.key(), std::nullopt,
+                          sent};
     if (request.operation().has(ConditionKeys::kVersionId)) {
         question.version = requested_version(request.head()).value_or(std::nullopt);
     }
@@ -28,7 +29,7 @@ constexpr const char* kExpectedOwner = "x-amz-expected-bucket-owner";
 // These two only load rows into the cache. Code that needs a row reads it again, and handles
 // errors.
 Result<void> warm_object(const meta::View& view, const base::BucketId& bucket,
-                         const RequestHead& head, const Question& question) {
+                         const RequestHead& head, const AuthzRequest& question) {
     if (question.key.empty()) return {};
     if (const auto upload = base::UploadId::from_hex(head.param("uploadId").value_or(""))) {
         TRY(view.upload(bucket, question.key, *upload));
@@ -41,7 +42,7 @@ Result<void> warm_object(const meta::View& view, const base::BucketId& bucket,
 }
 
 Result<void> warm_for_authorizer(const meta::View& view, const RequestHead& head,
-                                 const Question& question) {
+                                 const AuthzRequest& question) {
     using Setting = proto::BucketSetting;
     TRY_ASSIGN(const auto bucket, view.bucket(question.bucket));
     const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
@@ -56,8 +57,8 @@ Result<void> warm_for_authorizer(const meta::View& view, const RequestHead& head
 // nullopt: it needs rows that are not in memory.
 std::optional<S3Result<proto::Bucket>> authorize_if_warm(Context* context, const meta::View& view,
                                                          const VerifiedRequest& request,
-                                                         const Question& question) {
-    const kv::WarmOnly attempt;
+                                                         const AuthzRequest& question) {
+    const kv::NonBlockingReads attempt;
     auto judged = authorize(context, view, request, question);
     if (attempt.was_cold()) return std::nullopt;
     return judged;
@@ -65,7 +66,7 @@ std::optional<S3Result<proto::Bucket>> authorize_if_warm(Context* context, const
 
 // Whether the handler reads the existing object. A plain PUT or DELETE leaves that to the state
 // machine.
-bool looks_at_object(const RequestHead& head, const Question& question) {
+bool looks_at_object(const RequestHead& head, const AuthzRequest& question) {
     const Operation& operation = *question.operation;
     if (question.key.empty()) return false;
     if (operation != kDeleteObject && !operation.has(Traits::kDescribesObject)) return true;
@@ -76,11 +77,11 @@ bool looks_at_object(const RequestHead& head, const Question& question) {
 // here would reveal that the keys with 403 exist.
 bool depends_on_tags(const BucketAccess& access, const std::string& key) {
     std::vector<std::string> absent;
-    const Question read{.operation = &access.request->operation(),
-                        .bucket = access.bucket.name(),
-                        .key = key,
-                        .is_optional = true,
-                        .absent_keys = &absent};
+    const AuthzRequest read{.operation = &access.request->operation(),
+                            .bucket = access.bucket.name(),
+                            .key = key,
+                            .is_optional = true,
+                            .absent_keys = &absent};
     if (!authorize(access.context, access.view, *access.request, read)) return true;
     return std::ranges::any_of(
         absent, [](const std::string& name) { return name.starts_with("s3:existingobjecttag/"); });
@@ -99,7 +100,7 @@ bool BucketAccess::hides_missing(const std::string& key) const {
     if (!is_read) return false;
     if (context->is_of_website && !depends_on_tags(*this, key)) return false;
     const SentFacts sent{{"s3:prefix", key}};
-    const Question listing{
+    const AuthzRequest listing{
         .operation = &kListObjects, .bucket = bucket.name(), .sent = &sent, .is_optional = true};
     return !authorize(context, view, *request, listing);
 }
@@ -125,10 +126,10 @@ S3Result<> check_expected_owner(const RequestHead& head, std::string_view owner_
     return {};
 }
 
-void hide_unpermitted(Context* context, const BucketAccess& access, const VerifiedRequest& request,
-                      Reply& reply) {
+void remove_unpermitted_headers(Context* context, const BucketAccess& access,
+                                const VerifiedRequest& request, Reply& reply) {
     const auto lacks = [&](const Operation& operation) {
-        Question question = question_of(request, nullptr);
+        AuthzRequest question = question_of(request, nullptr);
         question.operation = &operation;
         question.is_optional = true;
         return !authorize(context, access.view, request, question);
@@ -142,7 +143,7 @@ void hide_unpermitted(Context* context, const BucketAccess& access, const Verifi
 
 runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
                                                         const VerifiedRequest* request,
-                                                        Question question,
+                                                        AuthzRequest question,
                                                         const char* owner_header) {
     meta::Group* group = context->metadata;
     auto view = co_await group->view();
@@ -190,7 +191,7 @@ runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const Verifi
 
 runtime::Task<S3Result<BucketAccess>> precheck_bucket(Context* context,
                                                       const VerifiedRequest* request) {
-    Question question = question_of(*request, nullptr);
+    AuthzRequest question = question_of(*request, nullptr);
     question.is_precheck = true;
     return open_named_bucket(context, request, question, kExpectedOwner);
 }

@@ -45,11 +45,11 @@ struct BucketAccess {
 };
 
 // Authorizes the request's own operation on its own bucket and key, x-amz-expected-bucket-owner
-// included. `sent`: as in Question.
+// included. `sent`: as in AuthzRequest.
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,
                                                   const SentFacts* sent = nullptr);
 // For operations whose condition keys come from a body that is yet to be read. This does NOT
-// authorize them: call authorize_with() afterwards (see Question::is_precheck).
+// authorize them: call authorize_with() afterwards (see AuthzRequest::is_precheck).
 runtime::Task<S3Result<BucketAccess>> precheck_bucket(Context* context,
                                                       const VerifiedRequest* request);
 // Like open_bucket(), for another bucket or key that the request names (the source of a copy).
@@ -57,13 +57,13 @@ runtime::Task<S3Result<BucketAccess>> precheck_bucket(Context* context,
 // outlive the task.
 runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
                                                         const VerifiedRequest* request,
-                                                        Question question,
+                                                        AuthzRequest question,
                                                         const char* owner_header);
 
 // Removes from the response to a GET or HEAD the tag count and lock headers that the caller may not
 // read.
-void hide_unpermitted(Context* context, const BucketAccess& access, const VerifiedRequest& request,
-                      Reply& reply);
+void remove_unpermitted_headers(Context* context, const BucketAccess& access,
+                                const VerifiedRequest& request, Reply& reply);
 
 // AccessDenied when the header is there and names somebody else. Pure.
 S3Result<> check_expected_owner(const RequestHead& head, std::string_view owner_header,

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "meta/schema/limits.h"
 #include "s3/auth/acl.h"
 #include "s3/ops/arguments.h"

@@ -1,9 +1,10 @@
 // Proposing, when outcomes are unknown; copying, when sources go away.
+#include "s3/ops/commit.h"
+
 #include <gtest/gtest.h>
 
 #include <set>
 
-#include "s3/ops/answer.h"
 #include "s3/ops/stored.h"
 #include "s3/testing/sim_stack.h"
 
@@ -177,12 +178,12 @@ TEST(Commit, ABodyFollowsTheLayoutAndIsProposedAnew) {
 
 TEST(Commit, ALayoutThatKeepsChangingIsNotFollowedForEver) {
     BodyRun run;
-    run.group.answers.assign(kMaxSettles + 1, answer(proto::Answer::LAYOUT_CHANGED));
+    run.group.answers.assign(kMaxLayoutRetries + 1, answer(proto::Answer::LAYOUT_CHANGED));
     const auto result = run_body_commit(run);
     ASSERT_TRUE(result);
     EXPECT_FALSE(result->ok());
     EXPECT_EQ(error_of(result->answer).code, ErrorCode::kSlowDown);
-    EXPECT_EQ(run.group.proposed.size(), static_cast<std::size_t>(kMaxSettles) + 1);
+    EXPECT_EQ(run.group.proposed.size(), static_cast<std::size_t>(kMaxLayoutRetries) + 1);
 }
 
 TEST(Commit, OtherRefusalsOfABodyAreFinal) {

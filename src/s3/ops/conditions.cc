@@ -139,7 +139,8 @@ S3Result<proto::Precondition> delete_precondition(const RequestHead& head) {
     return out;
 }
 
-S3Result<> judge_write(const proto::Precondition& precondition, const proto::Version* newest) {
+S3Result<> check_write_precondition(const proto::Precondition& precondition,
+                                    const proto::Version* newest) {
     const bool exists = newest != nullptr && !newest->delete_marker();
     if (precondition.if_none_match_any() && exists) {
         return std::unexpected(precondition_failed("If-None-Match"));

@@ -52,7 +52,8 @@ S3Result<proto::Precondition> write_precondition(const RequestHead& head);
 // If-Match, x-amz-if-match-last-modified-time, x-amz-if-match-size of DeleteObject.
 S3Result<proto::Precondition> delete_precondition(const RequestHead& head);
 // Fails as the state machine would for a write over `newest` (null: no version).
-S3Result<> judge_write(const proto::Precondition& precondition, const proto::Version* newest);
+S3Result<> check_write_precondition(const proto::Precondition& precondition,
+                                    const proto::Version* newest);
 
 // PreconditionFailed naming the condition, e.g. "If-Match".
 S3Error precondition_failed(std::string_view condition);

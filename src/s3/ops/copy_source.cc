@@ -91,7 +91,7 @@ S3Result<CopySource> parse_copy_source(std::string_view header) {
 runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
                                                      const VerifiedRequest* request,
                                                      const CopySource* source) {
-    const Question question{&kGetObject, source->bucket, source->key, source->version};
+    const AuthzRequest question{&kGetObject, source->bucket, source->key, source->version};
     CO_TRY_ASSIGN(BucketAccess access,
                   co_await open_named_bucket(context, request, question,
                                              "x-amz-source-expected-bucket-owner"));
@@ -112,7 +112,7 @@ runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
     CO_TRY(check_key_use(access, source->key, version.encryption(), KeyUse::kDecrypt));
     CO_TRY_ASSIGN(const auto key, reading_key(*context, request->head(), version.encryption(),
                                               KeyFor::kCopySource));
-    CopyOrigin origin{access.view, std::move(access.bucket), {}, key, source->pace};
+    CopyOrigin origin{access.view, std::move(access.bucket), {}, key, source->throttle};
     const auto taken = take_source_version(std::move(outline), *source, &origin);
     if (!taken) co_return std::unexpected(from_error(taken.error()));
     co_return origin;

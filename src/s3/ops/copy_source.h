@@ -18,9 +18,9 @@ struct CopyOrigin {
     meta::View view;  // that the version was read from
     proto::Bucket bucket;
     proto::Version version;  // with CopySource::range, it may lack the parts outside of that
-    std::optional<crypto::Key256> key;  // the client's key, if the source uses SSE-C
-    Pace* pace = nullptr;               // as in CopySource
-    std::uint64_t parts_offset = 0;     // where its parts begin in the object
+    std::optional<crypto::Key256> key;    // the client's key, if the source uses SSE-C
+    RequestThrottle* throttle = nullptr;  // as in CopySource
+    std::uint64_t parts_offset = 0;       // where its parts begin in the object
 };
 
 // What x-amz-copy-source names. Parsed once: authorization and reading use the same values.
@@ -28,8 +28,8 @@ struct CopySource {
     std::string bucket;
     std::string key;
     std::optional<base::VersionId> version;
-    Pace* pace = nullptr;         // of the request that reads it; null: it has no limits
-    std::string version_id = {};  // `version` as clients write it
+    RequestThrottle* throttle = nullptr;  // of the request that reads it; null: it has no limits
+    std::string version_id = {};          // `version` as clients write it
     std::optional<std::string_view> range = {};  // x-amz-copy-source-range: no more will be read
 };
 // [/]bucket/key[?versionId=id], bucket and key as in a query: '+' is a space, and %2B a plus. The

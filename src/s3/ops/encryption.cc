@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "access/condition_keys.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/digest.h"
 #include "crypto/wipe.h"
 #include "s3/auth/principals.h"
@@ -112,7 +112,7 @@ NewEncryption by_client(const Context& context, const crypto::Key256& key) {
     context.keys->random().fill({reinterpret_cast<std::byte*>(salt.data()), salt.size()});
     out.record.set_kind(proto::Encryption::CLIENT);
     out.record.set_key_check(check_of(key, salt));
-    out.sealer = keys::Sealer{"", key};
+    out.sealing_key = keys::SealingKey{"", key};
     return out;
 }
 
@@ -143,13 +143,13 @@ std::string key_arn(const std::string& key_id, std::string_view region) {
 NewEncryption by_cluster() {
     NewEncryption out;
     out.record.set_kind(proto::Encryption::AES256);
-    out.sealer = keys::Sealer{};
+    out.sealing_key = keys::SealingKey{};
     return out;
 }
 
 NewEncryption by_record(const proto::Encryption& record) {
     if (record.kind() == proto::Encryption::NONE) return {};
-    return {record, keys::Sealer{std::string(master_of(record.key_id()))}};
+    return {record, keys::SealingKey{std::string(master_of(record.key_id()))}};
 }
 
 // What the key is for, as AWS wants it: a map of strings.
@@ -262,8 +262,8 @@ S3Result<> check_master(const meta::View& view, const proto::Encryption& encrypt
 S3Result<> authorize_key_use(const BucketAccess& access, std::string_view key,
                              const proto::Encryption& encryption, KeyUse use) {
     if (encryption.kind() != proto::Encryption::KMS) return {};
-    const KeyQuestion question{use == KeyUse::kDecrypt ? "kms:Decrypt" : "kms:GenerateDataKey",
-                               key_in_policies(encryption.key_id()), access.bucket.name(), key};
+    const KmsAuthzRequest question{use == KeyUse::kDecrypt ? "kms:Decrypt" : "kms:GenerateDataKey",
+                                   key_in_policies(encryption.key_id()), access.bucket.name(), key};
     return authorize_key(access.context, access.view, *access.request, question);
 }
 
@@ -294,9 +294,9 @@ Task<S3Result<NewEncryption>> new_encryption(Context* context, const RequestHead
         CO_TRY_ASSIGN(wanted, usual_encryption(*context, *access));
     }
     NewEncryption out = by_record(wanted);
-    if (!out.sealer) co_return out;
+    if (!out.sealing_key) co_return out;
     CO_TRY(check_key_use(*access, access->request->key(), wanted, KeyUse::kEncrypt));
-    const auto prepared = co_await context->keys->prepare(access->view, out.sealer->master);
+    const auto prepared = co_await context->keys->prepare(access->view, out.sealing_key->master);
     if (!prepared) co_return std::unexpected(key_error(*context, access->view, prepared.error()));
     co_return out;
 }
@@ -304,9 +304,9 @@ Task<S3Result<NewEncryption>> new_encryption(Context* context, const RequestHead
 Task<S3Result<NewEncryption>> own_encryption(Context* context, const BucketAccess* access) {
     CO_TRY_ASSIGN(const proto::Encryption wanted, usual_encryption(*context, *access));
     NewEncryption out = by_record(wanted);
-    if (!out.sealer) co_return out;
+    if (!out.sealing_key) co_return out;
     CO_TRY(check_master(access->view, wanted));
-    const auto prepared = co_await context->keys->prepare(access->view, out.sealer->master);
+    const auto prepared = co_await context->keys->prepare(access->view, out.sealing_key->master);
     if (!prepared) co_return std::unexpected(key_error(*context, access->view, prepared.error()));
     co_return out;
 }
@@ -319,7 +319,7 @@ Task<S3Result<NewEncryption>> copy_encryption(Context* context, const RequestHea
                                               const BucketAccess* target,
                                               const proto::Encryption* source) {
     CO_TRY_ASSIGN(NewEncryption encryption, co_await new_encryption(context, head, target));
-    if (encryption.sealer || source->kind() == proto::Encryption::NONE) co_return encryption;
+    if (encryption.sealing_key || source->kind() == proto::Encryption::NONE) co_return encryption;
     const auto prepared = co_await context->keys->prepare(target->view);
     if (!prepared) co_return std::unexpected(key_error(*context, target->view, prepared.error()));
     co_return by_cluster();
@@ -348,7 +348,7 @@ S3Result<NewEncryption> part_encryption(const Context& context, const RequestHea
         TRY_ASSIGN(const bool is_on, is_all_encrypted(context, access.view));
         const auto own = access.view.master_key("");  // only what begins an object makes it
         if (!own) return std::unexpected(from_error(own.error()));
-        return is_on && *own ? NewEncryption{{}, keys::Sealer{}} : NewEncryption{};
+        return is_on && *own ? NewEncryption{{}, keys::SealingKey{}} : NewEncryption{};
     }
     if (!key) {
         return refuse(
@@ -359,7 +359,7 @@ S3Result<NewEncryption> part_encryption(const Context& context, const RequestHea
     if (!is_key_of(*key, encryption)) {
         return refuse(ErrorCode::kInvalidRequest, kOtherKey);
     }
-    return NewEncryption{encryption, keys::Sealer{"", key}};
+    return NewEncryption{encryption, keys::SealingKey{"", key}};
 }
 
 S3Result<> check_upload_key(const Context& context, const RequestHead& head,

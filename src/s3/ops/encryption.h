@@ -21,8 +21,8 @@ enum class KeyFor { kObject, kCopySource };
 
 // How a new body is encrypted.
 struct NewEncryption {
-    proto::Encryption record;            // what clients are shown; kind NONE: unencrypted
-    std::optional<keys::Sealer> sealer;  // the key to encrypt with; nullopt: none
+    proto::Encryption record;                     // what clients are shown; kind NONE: unencrypted
+    std::optional<keys::SealingKey> sealing_key;  // the key to encrypt with; nullopt: none
     // Records the encryption in a Version or an Upload.
     template <class Record>
     void put_into(Record& to) const {

@@ -2,9 +2,9 @@
 
 #include <string>
 
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "meta/schema/retention_limit.h"
 #include "s3/ops/access.h"
 #include "s3/ops/arguments.h"

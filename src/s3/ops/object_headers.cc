@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "meta/schema/limits.h"
 #include "s3/front/request.h"
 #include "s3/ops/arguments.h"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "s3/ops/acl.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/object/read_object.h"
 #include "s3/ops/owner.h"
 #include "s3/ops/sharing_errors.h"

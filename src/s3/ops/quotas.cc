@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "meta/view/following.h"
+#include "meta/view/site_settings.h"
 #include "meta/view/usage.h"
 
 namespace hamster::s3::ops {
@@ -20,23 +20,24 @@ Result<bool> has_quotas(Context* context) {
     return has_any;
 }
 
-Result<meta::Stock> replaced_object(const BucketAccess& access, const std::string& key) {
-    if (access.bucket.versioning() == proto::VERSIONING_ENABLED) return meta::Stock{};
+Result<meta::UsageAmount> replaced_object(const BucketAccess& access, const std::string& key) {
+    if (access.bucket.versioning() == proto::VERSIONING_ENABLED) return meta::UsageAmount{};
     TRY_ASSIGN(const auto old, access.view.version(access.id, key, base::VersionId{}));
-    return old && !old->delete_marker() ? meta::Stock{old->size(), 1} : meta::Stock{};
+    return old && !old->delete_marker() ? meta::UsageAmount{old->size(), 1} : meta::UsageAmount{};
 }
 
-Result<meta::Stock> replaced_part(const BucketAccess& access, const base::UploadId& upload,
-                                  std::uint32_t number) {
+Result<meta::UsageAmount> replaced_part(const BucketAccess& access, const base::UploadId& upload,
+                                        std::uint32_t number) {
     TRY_ASSIGN(const auto next, access.view.parts(upload, number - 1, 1));
     const bool is_there = !next.empty() && next.front().number() == number;
-    return meta::Stock{is_there ? next.front().size() : 0, 0};
+    return meta::UsageAmount{is_there ? next.front().size() : 0, 0};
 }
 
 // What is replaced is looked up only if the write does not fit without that.
-template <class Replaced>  // Result<meta::Stock>()
+template <class Replaced>  // Result<meta::UsageAmount>()
 Result<std::optional<std::string>> refusal_of_write(const BucketAccess& access,
-                                                    const meta::Stock& added, Replaced replaced) {
+                                                    const meta::UsageAmount& added,
+                                                    Replaced replaced) {
     TRY_ASSIGN(const bool has_any, has_quotas(access.context));
     if (!has_any) return std::nullopt;
     const auto owner = base::UserId::from_bytes(access.bucket.owner()).value_or(base::UserId{});
@@ -50,17 +51,17 @@ Result<std::optional<std::string>> refusal_of_write(const BucketAccess& access,
     if (of_owner.has_quota()) {
         TRY_ASSIGN(owner_quota, meta::quota_of(access.view, owner));
     }
-    const auto refusal = [&](const meta::Stock& growth) {
+    const auto refusal = [&](const meta::UsageAmount& growth) {
         auto text = meta::quota_refusal(meta::QuotaOf::kBucket, bucket_quota,
-                                        meta::stock_of(meta::usage_of(counters)), growth);
+                                        meta::amount_of(meta::usage_of(counters)), growth);
         if (text) return text;
-        return meta::quota_refusal(meta::QuotaOf::kUser, owner_quota, meta::stock_of(of_owner),
+        return meta::quota_refusal(meta::QuotaOf::kUser, owner_quota, meta::amount_of(of_owner),
                                    growth);
     };
     if (!refusal(added)) return std::nullopt;
     TRY_ASSIGN(const bool follows, meta::is_followed(access.view, access.id.view()));
     if (follows) return std::nullopt;
-    TRY_ASSIGN(const meta::Stock freed, replaced());
+    TRY_ASSIGN(const meta::UsageAmount freed, replaced());
     return refusal(meta::growth_of(freed, added));
 }
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/front/request.h"
 #include "s3/ops/arguments.h"
 

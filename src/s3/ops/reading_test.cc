@@ -106,21 +106,23 @@ TEST(Conditions, OfWrites) {
     const auto any = write_precondition(head_with({{"if-none-match", "*"}}));
     ASSERT_TRUE(any);
     EXPECT_TRUE(any->if_none_match_any());
-    EXPECT_TRUE(judge_write(*any, nullptr));
+    EXPECT_TRUE(check_write_precondition(*any, nullptr));
     proto::Version version;
     version.set_etag("a");
-    EXPECT_EQ(judge_write(*any, &version).error().code, ErrorCode::kPreconditionFailed);
+    EXPECT_EQ(check_write_precondition(*any, &version).error().code,
+              ErrorCode::kPreconditionFailed);
     version.set_delete_marker(true);
-    EXPECT_TRUE(judge_write(*any, &version));
+    EXPECT_TRUE(check_write_precondition(*any, &version));
 
     const auto match = write_precondition(head_with({{"if-match", "\"a\""}}));
     ASSERT_TRUE(match);
     EXPECT_EQ(match->if_match_etag(), "a");
-    EXPECT_EQ(judge_write(*match, &version).error().code, ErrorCode::kNoSuchKey);
+    EXPECT_EQ(check_write_precondition(*match, &version).error().code, ErrorCode::kNoSuchKey);
     version.set_delete_marker(false);
-    EXPECT_TRUE(judge_write(*match, &version));
+    EXPECT_TRUE(check_write_precondition(*match, &version));
     version.set_etag("b");
-    EXPECT_EQ(judge_write(*match, &version).error().code, ErrorCode::kPreconditionFailed);
+    EXPECT_EQ(check_write_precondition(*match, &version).error().code,
+              ErrorCode::kPreconditionFailed);
 
     EXPECT_EQ(write_precondition(head_with({{"if-none-match", "\"a\""}})).error().code,
               ErrorCode::kNotImplemented);

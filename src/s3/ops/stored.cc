@@ -25,8 +25,8 @@ namespace {
 class StoredAgain final : public objects::BodySource {
   public:
     StoredAgain(std::unique_ptr<objects::BodyReader> reader, proto::ChecksumAlgorithm algorithm,
-                Pace* pace)
-        : reader_(std::move(reader)), pace_(pace), md5_(crypto::DigestKind::kMd5) {
+                RequestThrottle* throttle)
+        : reader_(std::move(reader)), throttle_(throttle), md5_(crypto::DigestKind::kMd5) {
         if (algorithm != proto::CHECKSUM_NONE) checksum_.emplace(digest_kind(algorithm));
     }
 
@@ -34,7 +34,8 @@ class StoredAgain final : public objects::BodySource {
         std::size_t filled = 0;
         while (filled < out.size()) {
             if (at_ == piece_.size()) {
-                if (pace_ != nullptr && pace_->must_pause(UINT64_MAX)) co_await pace_->pause();
+                if (throttle_ != nullptr && throttle_->must_pause(UINT64_MAX))
+                    co_await throttle_->pause();
                 auto next = co_await reader_->next();
                 if (!next) co_return std::unexpected(std::move(next).error());
                 if (next->empty()) break;
@@ -54,13 +55,13 @@ class StoredAgain final : public objects::BodySource {
     void take(base::Buffer piece) {
         piece_ = std::move(piece);
         at_ = 0;
-        if (pace_ != nullptr) pace_->count(piece_.size());
+        if (throttle_ != nullptr) throttle_->count(piece_.size());
         md5_.update(piece_.bytes());
         if (checksum_) checksum_->update(piece_.bytes());
     }
 
     std::unique_ptr<objects::BodyReader> reader_;
-    Pace* pace_;
+    RequestThrottle* throttle_;
     crypto::Digest md5_;
     std::optional<crypto::Digest> checksum_;
     base::Buffer piece_;
@@ -134,13 +135,13 @@ S3Result<proto::Compression::Mode> compression_in(const BucketAccess& target) {
 
 runtime::Task<S3Result<Stored>> store_request_body(const BucketAccess* target, RequestBody* body,
                                                    proto::ChecksumAlgorithm algorithm,
-                                                   std::optional<keys::Sealer> sealer) {
+                                                   std::optional<keys::SealingKey> sealing_key) {
     Context* const context = target->context;
     CO_TRY_ASSIGN(const auto mode, compression_in(*target));
     body->want_md5();
     if (algorithm != proto::CHECKSUM_NONE) body->want_checksum(algorithm);
-    auto stored =
-        co_await context->objects->store(body, body->length(), sealer ? &*sealer : nullptr, mode);
+    auto stored = co_await context->objects->store(body, body->length(),
+                                                   sealing_key ? &*sealing_key : nullptr, mode);
     if (!stored) {
         if (body->failure()) co_return std::unexpected(*body->failure());
         co_return std::unexpected(from_error(stored.error()));
@@ -156,16 +157,16 @@ runtime::Task<S3Result<Stored>> store_request_body(const BucketAccess* target, R
 runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const CopyOrigin* from,
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
-                                           std::optional<keys::Sealer> sealer) {
+                                           std::optional<keys::SealingKey> sealing_key) {
     HAMSTER_ASSERT(range.offset >= from->parts_offset, range.offset, from->parts_offset);
     range.offset -= from->parts_offset;
     Context* const context = target->context;
     CO_TRY_ASSIGN(const auto mode, compression_in(*target));
     CO_TRY_ASSIGN(const bool was_sealed, has_sealed_bytes(*from, range));
-    if (was_sealed && !sealer) {  // a copy never stores encrypted data as plaintext
+    if (was_sealed && !sealing_key) {  // a copy never stores encrypted data as plaintext
         const auto prepared = co_await context->keys->prepare(from->view);
         if (!prepared) co_return std::unexpected(from_error(prepared.error()));
-        sealer = keys::Sealer{};
+        sealing_key = keys::SealingKey{};
     }
     std::unique_ptr<objects::BodyReader> reader;
     if (range.length > 0) {
@@ -182,9 +183,9 @@ runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const Cop
             out.checksum.set_value(crypto::digest_of(digest_kind(algorithm), {}));
         }
     } else {
-        StoredAgain source(std::move(reader), algorithm, from->pace);
+        StoredAgain source(std::move(reader), algorithm, from->throttle);
         auto stored = co_await context->objects->store(&source, range.length,
-                                                       sealer ? &*sealer : nullptr, mode);
+                                                       sealing_key ? &*sealing_key : nullptr, mode);
         if (!stored) co_return std::unexpected(from_error(stored.error()));
         out.body = std::move(*stored);
         out.md5 = source.md5();
@@ -212,7 +213,7 @@ runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* gr
         }
         const bool has_moved = committed && body != nullptr && body->blob &&
                                committed->answer.status() == proto::Answer::LAYOUT_CHANGED;
-        if (!has_moved || settles == kMaxSettles) co_return committed;
+        if (!has_moved || settles == kMaxLayoutRetries) co_return committed;
         auto settled = co_await context->objects->follow_layout(*body);
         if (!settled) {
             LOG_WARN("s3", "a body cannot follow the layout: {}", settled.error().context);

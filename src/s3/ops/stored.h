@@ -11,7 +11,7 @@
 #include "objects/service.h"
 #include "s3/front/context.h"
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/copy_source.h"
 #include "s3/wire/error.h"
 
@@ -38,17 +38,19 @@ S3Result<proto::Compression::Mode> compression_in(const BucketAccess& target);
 
 // Reads the request's body to its verified end and stores it. `algorithm` is computed besides what
 // the client announced; the checksum in the result is of that algorithm, or of the announced one
-// when it is NONE. With a `sealer` the body is encrypted.
+// when it is NONE. With a `sealing_key` the body is encrypted.
 runtime::Task<S3Result<Stored>> store_request_body(const BucketAccess* target, RequestBody* body,
                                                    proto::ChecksumAlgorithm algorithm,
-                                                   std::optional<keys::Sealer> sealer);
-// Reads `range` of a copy's source and stores it anew, hashed. With a `sealer` it is encrypted.
+                                                   std::optional<keys::SealingKey> sealing_key);
+// Reads `range` of a copy's source and stores it anew, hashed. With a `sealing_key` it is
+// encrypted.
 runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const CopyOrigin* from,
                                            objects::ByteRange range,
                                            proto::ChecksumAlgorithm algorithm,
-                                           std::optional<keys::Sealer> sealer);
+                                           std::optional<keys::SealingKey> sealing_key);
 
-inline constexpr int kMaxSettles = 4;  // retries for one body, while the layout keeps changing
+inline constexpr int kMaxLayoutRetries =
+    4;  // retries for one body, while the layout keeps changing
 
 // Like commit(), for a command that refers to `body` (null: to none). If the cluster's layout has
 // changed since the body was stored, its shards are moved, and the command is proposed again as a

@@ -2,9 +2,9 @@
 #include <gtest/gtest.h>
 
 #include "base/encoding.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/bucket/create_bucket.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/copy_source.h"
 #include "s3/ops/multipart/complete_multipart_upload.h"

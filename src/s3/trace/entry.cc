@@ -94,7 +94,7 @@ void TraceEntry::note_address(const RequestHead& head, const Address& address) {
 
 void TraceEntry::note_form(const FormFields& fields) {
     request_.key = field_of(fields, "key").value_or("");
-    Claim claim;
+    ParsedSignature claim;
     const bool is_v4 = parse_credential(field_of(fields, "x-amz-credential").value_or(""), claim);
     note_claim(is_v4 ? claim.access_key_id : field_of(fields, "awsaccesskeyid").value_or(""));
 }
@@ -133,14 +133,14 @@ void TraceEntry::note_reason(SharedReason reason) {
 }
 
 void TraceEntry::note_reply(const Reply& reply) {
-    if (reply.looks_good) hide();  // the console has probed for something, and expects a 404
+    if (reply.sends_status_200) hide();  // the console has probed for something, and expects a 404
     if (!reply.notes) return;
     note_reason(reply.notes->reason);
     deleted_ = reply.notes->deleted;
 }
 
 // What cannot be looked up leaves the reason as it is.
-void TraceEntry::explain(const SharedReason& reason, Traced* request) const {
+void TraceEntry::explain(const SharedReason& reason, TraceRecord* request) const {
     if (!reason) return;
     request->reason = *reason;
     std::string& text = request->reason.text;
@@ -150,8 +150,8 @@ void TraceEntry::explain(const SharedReason& reason, Traced* request) const {
         text = why_key_is_unusable(context_, claimed_key_).value_or(text);
 }
 
-Traced TraceEntry::of_key(const DeletedKey& refused) const {
-    Traced one = request_;
+TraceRecord TraceEntry::of_key(const DeletedKey& refused) const {
+    TraceRecord one = request_;
     one.operation += ".Key";  // as in the access log
     one.key = refused.key;
     one.version_id = refused.asked_version;
@@ -161,7 +161,7 @@ Traced TraceEntry::of_key(const DeletedKey& refused) const {
     return one;
 }
 
-void TraceEntry::finish(const Ending& ending) {
+void TraceEntry::finish(const RequestOutcome& ending) {
     runtime::Clock& clock = context_->world->clock;
     request_.time = base::iso8601(clock.unix_ms());
     request_.duration_us = ending.duration_us;
@@ -169,7 +169,7 @@ void TraceEntry::finish(const Ending& ending) {
         // If the key cannot be read, the request is still shown, without a name.
         std::ignore = name_claimed_key(*context_, claimed_key_, &request_);
     }
-    std::vector<Traced> all;
+    std::vector<TraceRecord> all;
     for (const DeletedKey& key : deleted_) {
         if (!key.error_code.empty()) all.push_back(of_key(key));
     }

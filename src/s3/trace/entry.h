@@ -37,14 +37,14 @@ class TraceEntry {
     void hide() { is_hidden_ = true; }
 
     // Adds the entry to the trace. Call once.
-    void finish(const Ending& ending);
+    void finish(const RequestOutcome& ending);
 
   private:
-    void explain(const SharedReason& reason, Traced* request) const;
-    [[nodiscard]] Traced of_key(const DeletedKey& refused) const;
+    void explain(const SharedReason& reason, TraceRecord* request) const;
+    [[nodiscard]] TraceRecord of_key(const DeletedKey& refused) const;
 
     Context* context_;
-    Traced request_;
+    TraceRecord request_;
     std::string claimed_key_;  // may be a secret
     SharedReason reason_;
     std::vector<DeletedKey> deleted_;

@@ -19,7 +19,7 @@ Result<std::optional<proto::User>> user_behind(const meta::View& view,
 }
 
 Result<std::optional<proto::Version>> traced_version(const meta::View& view,
-                                                     const Traced& request) {
+                                                     const TraceRecord& request) {
     TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
     const auto id = bucket ? base::BucketId::from_bytes(bucket->bucket_id()) : std::nullopt;
     if (!id) return std::nullopt;
@@ -31,7 +31,7 @@ Result<std::optional<proto::Version>> traced_version(const meta::View& view,
 
 }  // namespace
 
-Result<void> name_claimed_key(const Context& context, const std::string& id, Traced* request) {
+Result<void> name_claimed_key(const Context& context, const std::string& id, TraceRecord* request) {
     if (context.trace->is_root_key(id)) {
         request->access_key = id;
         request->user = "root";
@@ -77,7 +77,7 @@ Result<std::string> why_key_is_unusable(Context* context, const std::string& id)
                        is_from_root ? ", or root's key pair has changed since" : "");
 }
 
-Result<std::string> which_lock(const Context& context, const Traced& request) {
+Result<std::string> which_lock(const Context& context, const TraceRecord& request) {
     TRY_ASSIGN(const auto version, traced_version(context.metadata->here(), request));
     std::string text = reason_of_lock()->text;
     if (!version) return text;

@@ -12,10 +12,10 @@ namespace hamster::s3 {
 
 // Names the key and its user, but only if there is such a key: anything else may be a secret in the
 // wrong field.
-Result<void> name_claimed_key(const Context& context, const std::string& id, Traced* request);
+Result<void> name_claimed_key(const Context& context, const std::string& id, TraceRecord* request);
 
 // These two return whole sentences.
 Result<std::string> why_key_is_unusable(Context* context, const std::string& id);
-Result<std::string> which_lock(const Context& context, const Traced& request);
+Result<std::string> which_lock(const Context& context, const TraceRecord& request);
 
 }  // namespace hamster::s3

@@ -4,9 +4,9 @@
 
 #include <utility>
 
-#include "base/credentials_text.h"
 #include "base/encoding.h"
-#include "s3/audit/notes.h"
+#include "base/redact_credentials.h"
+#include "s3/audit/records.h"
 #include "s3/auth/access_check.h"
 #include "s3/auth/built_in_policies.h"
 
@@ -25,9 +25,11 @@ std::string bare_policy_name(std::string_view name) {
                        name.substr(name.rfind('"') + 1));
 }
 
-void name_statement(const access::Question& asked, const access::Decision& place, Reason* reason) {
-    const auto among = [&](std::span<const access::Attached> policies, std::string_view kind) {
-        const access::Attached& one = policies[static_cast<std::size_t>(place.policy)];
+void name_statement(const access::EvaluationRequest& asked, const access::Decision& place,
+                    Reason* reason) {
+    const auto among = [&](std::span<const access::AttachedPolicy> policies,
+                           std::string_view kind) {
+        const access::AttachedPolicy& one = policies[static_cast<std::size_t>(place.policy)];
         reason->policy_kind = kind;
         reason->policy = bare_policy_name(one.name);
         if (one.policy == &deny_all())
@@ -103,9 +105,9 @@ std::unexpected<S3Error> refuse_for(ErrorCode code, SharedReason reason) {
 }
 
 Reason reason_of(const AccessCheck& check) {
-    const access::Question& asked = check.asked();
+    const access::EvaluationRequest& asked = check.asked();
     Reason reason{check.reason(), std::string(asked.action), std::string(asked.resource)};
-    const access::Obstacle obstacle = access::obstacle_of(asked, check.decision());
+    const access::DenialCause obstacle = access::find_denial_cause(asked, check.decision());
     if (const auto more = access::explain(asked, obstacle); !more.empty())
         reason.text += " " + more;
     if (obstacle.statement != nullptr) name_statement(asked, obstacle.place, &reason);
@@ -140,7 +142,7 @@ const SharedReason& reason_of_unusable_key() {
 
 std::string fit_for_trace(std::string_view text) {
     const bool is_cut = text.size() > kMostOfTracedText;
-    const std::string out = base::without_credentials(text.substr(0, kMostOfTracedText));
+    const std::string out = base::redact_credentials(text.substr(0, kMostOfTracedText));
     return base::as_valid_utf8(out) + (is_cut ? "..." : "");
 }
 

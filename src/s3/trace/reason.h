@@ -41,7 +41,7 @@ SharedReason reason_of_fault(std::string_view code, int status, std::string_view
 const SharedReason& reason_of_lock();
 const SharedReason& reason_of_unusable_key();
 
-// Valid UTF-8 of a bounded length, as base::without_credentials() leaves it.
+// Valid UTF-8 of a bounded length, as base::redact_credentials() leaves it.
 std::string fit_for_trace(std::string_view text);
 
 }  // namespace hamster::s3

@@ -7,7 +7,7 @@ namespace hamster::s3 {
 namespace {
 
 // Answers the bytes of all texts that a client can choose.
-std::size_t fit_texts(Traced& one) {
+std::size_t fit_texts(TraceRecord& one) {
     std::size_t bytes = 0;
     for (std::string* text : {&one.client, &one.user, &one.role, &one.access_key, &one.operation,
                               &one.bucket, &one.key, &one.version_id, &one.source, &one.target,
@@ -20,7 +20,7 @@ std::size_t fit_texts(Traced& one) {
 
 }  // namespace
 
-bool TraceFilter::matches(const Traced& request) const {
+bool TraceFilter::matches(const TraceRecord& request) const {
     return request.status >= least_status && request.status <= most_status &&
            request.duration_us / 1000 >= least_ms &&
            (user.empty() || request.user == user || request.role == user) &&
@@ -38,12 +38,12 @@ void Trace::end_old_watches(runtime::Time now) {
     if (watches_.empty()) is_on_.store(false, std::memory_order_relaxed);
 }
 
-void Trace::add(std::vector<Traced> requests, runtime::Time now) {
+void Trace::add(std::vector<TraceRecord> requests, runtime::Time now) {
     std::vector<Kept> fit;
     fit.reserve(requests.size());
-    for (Traced& request : requests) {
+    for (TraceRecord& request : requests) {
         const std::size_t bytes = fit_texts(request);
-        fit.push_back({std::make_shared<const Traced>(std::move(request)), bytes});
+        fit.push_back({std::make_shared<const TraceRecord>(std::move(request)), bytes});
     }
     const std::lock_guard lock(mutex_);
     end_old_watches(now);
@@ -58,8 +58,8 @@ void Trace::add(std::vector<Traced> requests, runtime::Time now) {
     }
 }
 
-Result<Trace::News> Trace::read(std::uint64_t id, TraceFilter filter, WatchPlace from,
-                                runtime::World* world) {
+Result<Trace::PollResult> Trace::read(std::uint64_t id, TraceFilter filter, WatchCursor from,
+                                      runtime::World* world) {
     const runtime::Time now = world->clock.now();
     const std::lock_guard lock(mutex_);
     end_old_watches(now);
@@ -73,9 +73,9 @@ Result<Trace::News> Trace::read(std::uint64_t id, TraceFilter filter, WatchPlace
 
     const std::uint64_t next = from.run == watch.run ? from.next : 0;
     while (!watch.kept.empty() && watch.first < next) watch.drop_oldest();
-    News news{.place = {watch.run, watch.first + watch.kept.size()},
-              .dropped = watch.first > next ? watch.first - next : 0,
-              .was_interrupted = from.run != 0 && from.run != watch.run};
+    PollResult news{.place = {watch.run, watch.first + watch.kept.size()},
+                    .dropped = watch.first > next ? watch.first - next : 0,
+                    .was_interrupted = from.run != 0 && from.run != watch.run};
     for (const Kept& one : watch.kept) {
         // The filter may have changed.
         if (watch.filter.matches(*one.request)) news.requests.push_back(one.request);

@@ -30,7 +30,7 @@ inline constexpr std::size_t kMostWatchedRequests = 2000;
 inline constexpr std::size_t kMostWatchedBytes = 1024 * 1024;
 
 // A request that has ended, or a key that DeleteObjects has refused.
-struct Traced {
+struct TraceRecord {
     std::string time = {};  // of its end
     std::string request_id = {};
     std::string client = {};
@@ -59,20 +59,20 @@ struct TraceFilter {
     std::uint32_t least_status = 0;
     std::uint32_t most_status = 599;
     std::uint64_t least_ms = 0;
-    [[nodiscard]] bool matches(const Traced& request) const;
+    [[nodiscard]] bool matches(const TraceRecord& request) const;
 };
 
 // How far a watcher has read at one node.
-struct WatchPlace {
+struct WatchCursor {
     std::uint64_t run = 0;  // new whenever the node starts the watch; 0: nothing read yet
     std::uint64_t next = 0;
 };
 
 class Trace {
   public:
-    struct News {
-        std::vector<std::shared_ptr<const Traced>> requests = {};  // the oldest first
-        WatchPlace place = {};
+    struct PollResult {
+        std::vector<std::shared_ptr<const TraceRecord>> requests = {};  // the oldest first
+        WatchCursor place = {};
         std::uint64_t dropped = 0;
         bool was_interrupted = false;  // nothing was kept for a while
     };
@@ -85,15 +85,16 @@ class Trace {
 
     // Adds the requests to the watches, with their texts redacted and truncated. Also ends the
     // watches whose lease has expired.
-    void add(std::vector<Traced> requests, runtime::Time now);
+    void add(std::vector<TraceRecord> requests, runtime::Time now);
     // Starts or renews the watch `id`. Returned requests are kept until a call's `from` is past
     // them, so a lost response loses nothing. Fails with kUnavailable if there are too many
     // watches.
-    Result<News> read(std::uint64_t id, TraceFilter filter, WatchPlace from, runtime::World* world);
+    Result<PollResult> read(std::uint64_t id, TraceFilter filter, WatchCursor from,
+                            runtime::World* world);
 
   private:
     struct Kept {
-        std::shared_ptr<const Traced> request;
+        std::shared_ptr<const TraceRecord> request;
         std::size_t bytes;
     };
     struct Watch {

@@ -11,11 +11,11 @@ class TraceTest : public SessionTest {
   protected:
     TraceTest() { context.trace = &trace; }
 
-    Trace::News read(WatchPlace from = {}, TraceFilter filter = {}, std::uint64_t id = 1) {
+    Trace::PollResult read(WatchCursor from = {}, TraceFilter filter = {}, std::uint64_t id = 1) {
         return trace.read(id, std::move(filter), from, &world).value();
     }
-    void add(std::size_t count, const Traced& request = {}) {
-        trace.add(std::vector<Traced>(count, request), world.clock.now());
+    void add(std::size_t count, const TraceRecord& request = {}) {
+        trace.add(std::vector<TraceRecord>(count, request), world.clock.now());
     }
     std::string get_of(const std::string& key) {
         return signed_request(head("GET", "/bkt/" + key), "UNSIGNED-PAYLOAD",
@@ -48,10 +48,10 @@ TEST_F(TraceTest, NothingIsMadeWhileNobodyWatches) {
 }
 
 TEST_F(TraceTest, ALostAnswerLosesNothingAndAnEndedLeaseIsTold) {
-    const WatchPlace start = read().place;
+    const WatchCursor start = read().place;
     add(3);
     EXPECT_EQ(read(start).requests.size(), 3U);
-    const Trace::News again = read(start);
+    const Trace::PollResult again = read(start);
     EXPECT_EQ(again.requests.size(), 3U);
     EXPECT_FALSE(again.was_interrupted);
     EXPECT_TRUE(read(again.place).requests.empty());
@@ -62,7 +62,7 @@ TEST_F(TraceTest, ALostAnswerLosesNothingAndAnEndedLeaseIsTold) {
 TEST_F(TraceTest, WhatDoesNotFitIsCountedAndAFilterKeepsItsOwn) {
     const TraceFilter errors{.least_status = 400};
     read({}, errors, 2);
-    Trace::News news = read();
+    Trace::PollResult news = read();
     add(1, {.status = 403});
     add(kMostWatchedRequests + 6, {.status = 200});
     news = read(news.place);
@@ -86,7 +86,7 @@ TEST_F(TraceTest, FindsSlowRequests) {
     read({}, {.least_ms = 1000});
     exchange(get_of("fast"));
     exchange(get_of("slow"));
-    const Trace::News news = read({}, {.least_ms = 1000});
+    const Trace::PollResult news = read({}, {.least_ms = 1000});
     ASSERT_EQ(news.requests.size(), 1U);
     EXPECT_EQ(news.requests[0]->key, "slow");
 }
@@ -95,7 +95,7 @@ TEST_F(TraceTest, SaysThatLoadWasShed) {
     start_with({.is_on = false, .crowd = 0});
     read();
     exchange(get_of("a"));
-    const Trace::News news = read({}, {.least_status = 400});
+    const Trace::PollResult news = read({}, {.least_status = 400});
     ASSERT_FALSE(news.requests.empty());
     EXPECT_TRUE(has(news.requests[0]->reason.text, "overloaded"));
 }

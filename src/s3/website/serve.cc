@@ -4,14 +4,14 @@
 #include <utility>
 
 #include "kv/cold_reads.h"
-#include "s3/audit/notes.h"
+#include "s3/audit/records.h"
 #include "s3/front/cross_origin.h"
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/trace/reason.h"
 #include "s3/trace/trace.h"
+#include "s3/website/browser_request.h"
 #include "s3/website/redirect.h"
-#include "s3/website/visit.h"
 
 namespace hamster::s3::website {
 
@@ -62,10 +62,10 @@ runtime::Task<S3Result<Reply>> read_page(Context* context, VerifiedRequest reque
 runtime::Task<S3Result<bool>> is_readable(Context* context, const VerifiedRequest* request,
                                           std::string key) {
     if (!check_key(key)) co_return false;
-    const Question question{.operation = &request->operation(),
-                            .bucket = request->bucket(),
-                            .key = key,
-                            .is_optional = true};
+    const AuthzRequest question{.operation = &request->operation(),
+                                .bucket = request->bucket(),
+                                .key = key,
+                                .is_optional = true};
     auto access = co_await ops::open_named_bucket(context, request, question, "");
     if (!access && access.error().code == ErrorCode::kAccessDenied) co_return false;
     CO_TRY(access);
@@ -156,7 +156,7 @@ runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedReques
 }
 
 runtime::Task<S3Result<Reply>> serve_preflight(Context* context, Address address,
-                                               CorsQuestion question) {
+                                               CorsRequest question) {
     CO_TRY(co_await find_page(context, address.bucket, address.key));
     auto reply = co_await answer_preflight(context, std::move(address), std::move(question));
     co_return reply;

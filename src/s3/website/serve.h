@@ -16,6 +16,6 @@ runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedReques
 
 // As answer_preflight(), if the bucket is a website.
 runtime::Task<S3Result<Reply>> serve_preflight(Context* context, Address address,
-                                               CorsQuestion question);
+                                               CorsRequest question);
 
 }  // namespace hamster::s3::website

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::s3 {
 

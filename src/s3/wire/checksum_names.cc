@@ -2,8 +2,8 @@
 
 #include <array>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
-#include "base/letters.h"
 #include "meta/schema/composite.h"
 #include "s3/front/request.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/ops/tags.h"
 #include "s3/wire/xml.h"
 
@@ -68,23 +68,23 @@ std::unexpected<S3Error> missing_field(std::string name) {
 
 namespace {
 
-S3Result<ClaimV2> claim_v2(const FormFields& fields) {
+S3Result<ParsedSignatureV2> claim_v2(const FormFields& fields) {
     const auto key = field_of(fields, "awsaccesskeyid");
     const auto signature = field_of(fields, "signature");
     if (!key) return missing_field("AWSAccessKeyId");
     if (!signature) return missing_field("Signature");
-    ClaimV2 claim;
+    ParsedSignatureV2 claim;
     claim.access_key_id = *key;
     claim.signature = *signature;
     return claim;
 }
 
-S3Result<Claim> claim_v4(const FormFields& fields) {
+S3Result<ParsedSignature> claim_v4(const FormFields& fields) {
     for (const char* name :
          {"X-Amz-Signature", "X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date"}) {
         if (!field_of(fields, base::lower_case(name))) return missing_field(name);
     }
-    Claim claim;
+    ParsedSignature claim;
     if (field_of(fields, "x-amz-algorithm") != kAlgorithm ||
         !parse_credential(*field_of(fields, "x-amz-credential"), claim)) {
         return refuse(ErrorCode::kInvalidArgument, "The form's credential is mal-formed.");
@@ -120,10 +120,10 @@ S3Result<std::optional<FormClaim>> claim_of_form(const RequestHead& head,
         return missing_field("Policy");
     }
     if (is_v2 && !is_v4) {
-        TRY_ASSIGN(ClaimV2 claim, claim_v2(fields));
+        TRY_ASSIGN(ParsedSignatureV2 claim, claim_v2(fields));
         return std::optional<FormClaim>(std::move(claim));
     }
-    TRY_ASSIGN(Claim claim, claim_v4(fields));
+    TRY_ASSIGN(ParsedSignature claim, claim_v4(fields));
     return std::optional<FormClaim>(std::move(claim));
 }
 

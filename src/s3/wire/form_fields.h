@@ -26,7 +26,7 @@ std::optional<std::string_view> field_of(const FormFields& fields, std::string_v
 // The signature that the fields carry, of version 4 or 2; nullopt when there is none and no policy.
 // AccessDenied when the head carries another authentication or x-amz-* headers, which no policy
 // covers; InvalidArgument when a part of it is missing.
-using FormClaim = std::variant<Claim, ClaimV2>;
+using FormClaim = std::variant<ParsedSignature, ParsedSignatureV2>;
 S3Result<std::optional<FormClaim>> claim_of_form(const RequestHead& head, const FormFields& fields);
 // Returns the InvalidArgument error for a missing field.
 std::unexpected<S3Error> missing_field(std::string name);

@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/front/request.h"
 
 namespace hamster::s3 {

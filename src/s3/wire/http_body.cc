@@ -13,13 +13,13 @@ constexpr std::size_t kInitialReceive = 8 * 1024;  // bytes: a head and a small 
 constexpr std::size_t kFramingRead = 4 * 1024;     // bytes read ahead for chunk framing
 }  // namespace
 
-void Received::consume(std::size_t bytes) {
+void ReceiveBuffer::consume(std::size_t bytes) {
     HAMSTER_ASSERT(bytes <= end_ - begin_, bytes, begin_, end_);
     begin_ += bytes;
     if (begin_ == end_) begin_ = end_ = 0;
 }
 
-base::MutableBytes Received::spare(std::size_t limit) {
+base::MutableBytes ReceiveBuffer::spare(std::size_t limit) {
     if (begin_ > 0) {
         std::memmove(data_.data(), data_.data() + begin_, end_ - begin_);
         end_ -= begin_;
@@ -33,20 +33,20 @@ base::MutableBytes Received::spare(std::size_t limit) {
     return {reinterpret_cast<std::byte*>(data_.data()) + end_, room};
 }
 
-void Received::shrink() {
+void ReceiveBuffer::shrink() {
     if (data_.size() > kInitialReceive && empty()) {
         data_.clear();
         data_.shrink_to_fit();
     }
 }
 
-HttpBody::HttpBody(runtime::World* world, runtime::Stream* stream, Received* received,
-                   const RequestHead& head, BodyDeadlines deadlines, Pace* pace)
+HttpBody::HttpBody(runtime::World* world, runtime::Stream* stream, ReceiveBuffer* received,
+                   const RequestHead& head, BodyDeadlines deadlines, RequestThrottle* throttle)
     : world_(world),
       stream_(stream),
       received_(received),
       deadlines_(deadlines),
-      pace_(pace),
+      throttle_(throttle),
       chunked_(head.chunked),
       awaits_continue_(head.expect_continue),
       left_(head.content_length.value_or(0)),
@@ -85,9 +85,9 @@ runtime::Task<S3Result<std::size_t>> HttpBody::fill(base::MutableBytes out) {
     if (allowed.count() <= 0) co_return fail_with(ErrorCode::kRequestTimeout);
     const runtime::Time before = world_->clock.now();
     stream_->set_deadline(before + std::min(deadlines_.read, allowed));
-    pace_->begin_client_wait();
+    throttle_->begin_client_wait();
     auto n = co_await stream_->read_some(out);
-    pace_->end_client_wait();
+    throttle_->end_client_wait();
     waited_ += world_->clock.now() - before;
     if (!n) {
         co_return fail_with(n.error().code == Code::kTimeout ? ErrorCode::kRequestTimeout
@@ -146,20 +146,20 @@ runtime::Task<S3Result<std::size_t>> HttpBody::read_some(base::MutableBytes out)
         const std::size_t n = std::min(out.size(), measured_.size() - measured_used_);
         std::memcpy(out.data(), measured_.data() + measured_used_, n);
         measured_used_ += n;
-        pace_->count(n);
+        throttle_->count(n);
         co_return n;
     }
     if (is_done()) co_return std::size_t{0};
-    if (pace_->must_pause(bytes_left())) co_await pace_->pause();
-    out = out.first(pace_->at_once(out.size()));
+    if (throttle_->must_pause(bytes_left())) co_await throttle_->pause();
+    out = out.first(throttle_->at_once(out.size()));
     if (chunked_) {
         auto n = co_await read_chunked(out);
-        if (n) pace_->count(*n);
+        if (n) throttle_->count(*n);
         co_return n;
     }
     CO_TRY_ASSIGN(auto n, co_await take(out, left_));
     left_ -= n;
-    pace_->count(n);
+    throttle_->count(n);
     co_return n;
 }
 

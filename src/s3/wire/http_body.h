@@ -11,13 +11,13 @@
 #include "runtime/world.h"
 #include "s3/front/request.h"
 #include "s3/wire/byte_source.h"
-#include "s3/wire/pace.h"
+#include "s3/wire/request_throttle.h"
 #include "s3/wire/transfer_chunks.h"
 
 namespace hamster::s3 {
 
 // Bytes of a connection that have been received but not used yet.
-class Received {
+class ReceiveBuffer {
   public:
     [[nodiscard]] std::string_view view() const {
         return std::string_view(data_).substr(begin_, end_ - begin_);
@@ -46,8 +46,8 @@ struct BodyDeadlines {
 class HttpBody final : public ByteSource {
   public:
     // Everything must outlive the body.
-    HttpBody(runtime::World* world, runtime::Stream* stream, Received* received,
-             const RequestHead& head, BodyDeadlines deadlines, Pace* pace);
+    HttpBody(runtime::World* world, runtime::Stream* stream, ReceiveBuffer* received,
+             const RequestHead& head, BodyDeadlines deadlines, RequestThrottle* throttle);
 
     runtime::Task<S3Result<std::size_t>> read_some(base::MutableBytes out) override;
 
@@ -76,9 +76,9 @@ class HttpBody final : public ByteSource {
 
     runtime::World* world_;
     runtime::Stream* stream_;
-    Received* received_;
+    ReceiveBuffer* received_;
     BodyDeadlines deadlines_;
-    Pace* pace_;
+    RequestThrottle* throttle_;
     bool chunked_;
     bool awaits_continue_;
     bool broken_ = false;

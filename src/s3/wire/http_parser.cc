@@ -7,8 +7,8 @@
 #include <boost/none.hpp>
 #include <cstdint>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::s3 {
 

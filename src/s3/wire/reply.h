@@ -50,14 +50,14 @@ class EndlessBody {
     };
     virtual ~EndlessBody() = default;
     // Does not block. An error closes the connection.
-    virtual Result<Piece> look() = 0;
+    virtual Result<Piece> poll() = 0;
     // The response ends when this caller's access key becomes invalid.
     [[nodiscard]] virtual const Identity& caller() const = 0;
 };
 
 struct Reply {
     int status = 200;
-    bool looks_good = false;  // the status line says 200, whatever logs and metrics say
+    bool sends_status_200 = false;  // the status line says 200, whatever logs and metrics say
     std::vector<std::pair<std::string, std::string>> headers;  // names as sent
     std::string body;
     // When set, streams `stream_length` bytes instead of `body`.

@@ -47,7 +47,7 @@ std::string ReplyHead::write(const Reply& reply, const ReplyFraming& framing) {
     }
     std::string out;
     out.reserve(512);
-    append_status_line(out, reply.looks_good ? 200 : reply.status);
+    append_status_line(out, reply.sends_status_200 ? 200 : reply.status);
     // nosniff: a browser must not guess a type that would let stored bytes run as a script.
     append_all(out, {"Server: Hamster\r\nDate: ", date_, "\r\nx-amz-request-id: ",
                      framing.request_id, "\r\nx-amz-id-2: ", framing.request_id,

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::s3::ops {
 

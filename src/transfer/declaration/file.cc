@@ -164,7 +164,7 @@ DeclarationFile read_declaration(std::string_view bytes, const ReferenceReader& 
         return refused_file({1, "the file is larger than " +
                                     base::bytes_text(kMaxDeclarationBytes) + ": split it"});
     }
-    auto text = base::plain_text(bytes);
+    auto text = base::normalize_text(bytes);
     if (!text) return refused_file({1, text.error().context});
     const auto tree = parse_yaml(*text);
     if (!tree) return refused_file(tree.error());

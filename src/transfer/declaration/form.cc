@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/display_escape.h"
 #include "base/encoding.h"
-#include "base/shown_text.h"
 
 namespace hamster::transfer::file_form {
 
@@ -78,8 +78,8 @@ void Value::put_secret(std::string_view member, const std::optional<DeclaredSecr
 void add_fault(Faults* faults, std::uint32_t line, std::string_view text) {
     constexpr std::size_t kMaxFaultBytes = 600;  // it may quote a name of any length
     if (faults->size() >= kMaxFaults) return;
-    DeclarationFault fault{line,
-                           base::shown_text(base::as_valid_utf8(text.substr(0, kMaxFaultBytes)))};
+    DeclarationFault fault{
+        line, base::escape_for_display(base::as_valid_utf8(text.substr(0, kMaxFaultBytes)))};
     // An anchor is checked once for each alias.
     const auto is_same = [&](const DeclarationFault& other) {
         return other.line == line && other.text == fault.text;

@@ -56,7 +56,7 @@ struct Form {
     std::uint64_t least = 0;
     std::uint64_t most = INT64_MAX;
     // Validates a text, or each name of a map. Returns what is wrong, or an empty string.
-    std::string (*flaw_of)(const std::string& text) = nullptr;
+    std::string (*validation_error_of)(const std::string& text) = nullptr;
     access::PolicyKind policy = access::PolicyKind::kIdentity;
     bool keeps_empty = false;  // an empty text means something else than none
 

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "access/minio_forms.h"
+#include "base/ascii_case.h"
 #include "base/dates.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "base/moments.h"
 #include "base/text.h"
+#include "base/time_input.h"
 #include "base/typos.h"
 #include "base/units.h"
 #include "transfer/declaration/form.h"
@@ -81,7 +81,7 @@ std::string unknown_field(const Yaml& member, const Form& form) {
 
 std::optional<std::uint64_t> number_in(const std::string& text, Form::Kind kind) {
     if (kind == Form::kCount) return base::parse_u64(text);
-    if (kind == Form::kSpan) return base::parse_span_ms(text);
+    if (kind == Form::kSpan) return base::parse_duration_ms(text);
     if (kind == Form::kDate) return base::parse_date(text);
     const auto bytes = base::parse_bytes(text);
     return bytes ? std::optional(*bytes) : std::nullopt;
@@ -122,7 +122,7 @@ struct Reading {
 
     Value read() && {
         for (std::size_t i = 0; node.is_scalar() && i < form.words.size(); ++i) {
-            if (!means_word(base::without_blanks(node.text), form.words[i])) continue;
+            if (!means_word(base::trim_whitespace(node.text), form.words[i])) continue;
             out.is_word = true;
             out.number = i;
             return std::move(out);
@@ -164,7 +164,8 @@ struct Reading {
     }
 
     void check_flaw(const std::string& text, std::uint32_t line, std::string_view of) {
-        const std::string flaw = form.flaw_of == nullptr ? "" : form.flaw_of(text);
+        const std::string flaw =
+            form.validation_error_of == nullptr ? "" : form.validation_error_of(text);
         if (!flaw.empty()) refuse_at(line, fmt::format("{}: {}", of, flaw));
     }
 
@@ -232,10 +233,10 @@ struct Reading {
         out.reference = node.items[0].name + ":" + node.items[0].text;
         const auto bytes = references(out.reference);
         if (!bytes) return refuse(bytes.error().context);
-        auto text = base::plain_text(*bytes);
+        auto text = base::normalize_text(*bytes);
         if (!text) return refuse(out.reference + ": " + text.error().context);
         out.text = std::move(*text);
-        if (base::without_blanks(out.text).empty()) refuse(out.reference + " is empty");
+        if (base::trim_whitespace(out.text).empty()) refuse(out.reference + " is empty");
     }
 
     void take_text() {
@@ -247,13 +248,14 @@ struct Reading {
             refuse(
                 "this is a text, and no reference: write {env: VARIABLE} or {file: PATH} without "
                 "quotes");
-        } else if (form.kind == Form::kSecret && has_placeholder(base::without_blanks(node.text))) {
+        } else if (form.kind == Form::kSecret &&
+                   has_placeholder(base::trim_whitespace(node.text))) {
             refuse("variables in a text are not replaced: write {env: VARIABLE}");
         } else {
             out.text = node.text;
         }
         if (form.kind != Form::kSecret) return;
-        out.text = std::string(base::without_blanks(out.text));
+        out.text = std::string(base::trim_whitespace(out.text));
         if (out.text.contains('\n')) refuse("it must be one line");
     }
 
@@ -276,7 +278,7 @@ struct Reading {
         if (node.kind != Yaml::Kind::kMap || is_reference(node)) {
             take_text();
             if (!out.is_good) return;
-            if (!base::without_blanks(out.text).starts_with('{')) {
+            if (!base::trim_whitespace(out.text).starts_with('{')) {
                 return node.is_scalar() ? refuse_shape() : refuse(out.reference + " has no JSON");
             }
             tree = policy_tree(out.text);

@@ -74,11 +74,12 @@ constexpr Form map_of(std::span<const Field> fields, Words words = {}) {
 constexpr Form list_of(const Form& item, Words words = {}) {
     return {.kind = Form::kList, .words = words, .item = &item};
 }
-constexpr Form names_of(const Form& item, decltype(Form::flaw_of) flaw_of = nullptr) {
-    return {.kind = Form::kNames, .item = &item, .flaw_of = flaw_of};
+constexpr Form names_of(const Form& item,
+                        decltype(Form::validation_error_of) validation_error_of = nullptr) {
+    return {.kind = Form::kNames, .item = &item, .validation_error_of = validation_error_of};
 }
-constexpr Form text_that_is(decltype(Form::flaw_of) flaw_of) {
-    return {.kind = Form::kText, .flaw_of = flaw_of};
+constexpr Form text_that_is(decltype(Form::validation_error_of) validation_error_of) {
+    return {.kind = Form::kText, .validation_error_of = validation_error_of};
 }
 
 constexpr bool kNeeded = true;
@@ -91,7 +92,7 @@ constexpr std::string_view kOwnerships[] = {"BucketOwnerEnforced", "BucketOwnerP
 constexpr Form kSwitch{.words = kTruths};
 constexpr Form kOwnership{.words = kOwnerships};
 constexpr Form kText{.kind = Form::kText};
-constexpr Form kName{.kind = Form::kText, .least = 1, .flaw_of = one_line};
+constexpr Form kName{.kind = Form::kText, .least = 1, .validation_error_of = one_line};
 constexpr Form kNames = list_of(kName);
 constexpr Form kSomeNames{.kind = Form::kList, .item = &kName, .least = 1};
 constexpr Form kLine = text_that_is(one_line);
@@ -121,7 +122,8 @@ constexpr Form kUserQuota = map_of(kQuotaFields, kNone);
 
 // The cluster
 
-constexpr Form kRetention{.kind = Form::kText, .words = kNone, .flaw_of = retention_limit};
+constexpr Form kRetention{
+    .kind = Form::kText, .words = kNone, .validation_error_of = retention_limit};
 constexpr Form kFeedSize{.kind = Form::kSize,
                          .words = kDefault,
                          .least = meta::kLeastFeedBytes,
@@ -411,7 +413,7 @@ constexpr Field kTokenFields[] = {
 };
 constexpr Form kTokenRule = map_of(kTokenFields);
 constexpr Form kTokenRules = list_of(kTokenRule, kNone);
-constexpr Form kKeySet{.kind = Form::kContent, .words = kNone, .flaw_of = key_set};
+constexpr Form kKeySet{.kind = Form::kContent, .words = kNone, .validation_error_of = key_set};
 constexpr Form kThumbprint{.kind = Form::kText, .least = 40, .most = 40};
 constexpr Form kThumbprints{.kind = Form::kList, .item = &kThumbprint, .most = 5};
 constexpr Field kProviderFields[] = {

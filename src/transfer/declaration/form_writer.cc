@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "base/moments.h"
+#include "base/time_input.h"
 #include "base/units.h"
 #include "transfer/declaration/form.h"
 #include "transfer/declaration/yaml_policy.h"

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "access/public.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "feed/target_secrets.h"
-#include "iam/namesakes.h"
+#include "iam/stale_grants.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/replication.h"
 #include "meta/view/feed_targets.h"
@@ -254,8 +254,8 @@ Result<void> leave_out_dead_references(const meta::View& view, Declaration* decl
     using proto::BucketSetting;
     for (DeclaredEntity& one : declaration->entities) {
         if (one.entity.trust_policy().empty()) continue;
-        TRY(iam::end_dead_grants(view, access::PolicyKind::kTrust,
-                                 one.entity.mutable_trust_policy()));
+        TRY(iam::revoke_grants_to_deleted(view, access::PolicyKind::kTrust,
+                                          one.entity.mutable_trust_policy()));
     }
     std::set<std::string> webhooks;
     for (const DeclaredWebhook& one : declaration->webhooks) webhooks.insert(one.name);
@@ -263,8 +263,8 @@ Result<void> leave_out_dead_references(const meta::View& view, Declaration* decl
         for (auto& [kind, declared] : bucket.settings) {
             BucketSetting& setting = declared.value;
             if (setting.has_policy()) {
-                TRY(iam::end_dead_grants(view, access::PolicyKind::kBucket,
-                                         setting.mutable_policy()->mutable_document()));
+                TRY(iam::revoke_grants_to_deleted(view, access::PolicyKind::kBucket,
+                                                  setting.mutable_policy()->mutable_document()));
             }
             if (!setting.has_notifications()) continue;
             auto& rules = *setting.mutable_notifications()->mutable_rules();

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/ascii_case.h"
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "transfer/declaration/yaml_tree.h"
 
 namespace hamster::transfer {

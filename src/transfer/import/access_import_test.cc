@@ -216,7 +216,7 @@ TEST(MinioIamFile, RefusesOtherFilesAndHugeOnes) {
     EXPECT_TRUE(read_minio_iam(huge).error().context.contains("more than 16 MiB"));
 }
 
-IamHere empty_cluster() {
+LocalIam empty_cluster() {
     return {.now_ms = 1,
             .new_id = [n = 0]() mutable { return fmt::format("{:016}", ++n); },
             .judge_user_name = [](const std::string&) { return std::string(); },
@@ -233,7 +233,7 @@ std::string outcomes(const IamPlan& plan) {
 TEST(MinioIamPlan, TakesOverARealFileOnce) {
     const auto from = read_minio_iam(real_export());
     ASSERT_TRUE(from);
-    IamHere here = empty_cluster();
+    LocalIam here = empty_cluster();
     const IamPlan plan = plan_minio_iam(*from, here);
     ASSERT_EQ(
         outcomes(plan),
@@ -250,7 +250,7 @@ TEST(MinioIamPlan, TakesOverARealFileOnce) {
     here.entities = plan.entities;
     here.disabled_users = {plan.entities[4].id(), plan.entities[5].id()};
     for (const IamPlan::NewKey& key : plan.keys) {
-        IamHere::Key& old = here.keys[key.pair.access_key_id];
+        LocalIam::Key& old = here.keys[key.pair.access_key_id];
         old.secret = key.pair.secret_access_key;
         old.row.set_user_id(key.user_id);
         old.row.set_policy(key.policy);
@@ -270,8 +270,8 @@ MinioIam two_users_and_a_job() {
     return from;
 }
 
-IamHere after_import_of(const MinioIam& from) {
-    IamHere here = empty_cluster();
+LocalIam after_import_of(const MinioIam& from) {
+    LocalIam here = empty_cluster();
     const IamPlan first = plan_minio_iam(from, here);
     here.entities = first.entities;
     for (const IamPlan::NewKey& key : first.keys) {
@@ -282,7 +282,7 @@ IamHere after_import_of(const MinioIam& from) {
 }
 
 TEST(MinioIamPlan, AKeyThatMinioRefusesEndsWhateverElseHasChanged) {
-    const IamHere here = after_import_of(two_users_and_a_job());
+    const LocalIam here = after_import_of(two_users_and_a_job());
     std::vector<MinioIam> later(5, two_users_and_a_job());
     for (MinioIam& from : later) from.service_accounts["job"].is_enabled = false;
     later[0].users["ada"].policies.clear();
@@ -299,7 +299,7 @@ TEST(MinioIamPlan, AKeyThatMinioRefusesEndsWhateverElseHasChanged) {
 
 TEST(MinioIamPlan, ANamesakeFromAnotherStoreAddsNoKeyToAUser) {
     MinioIam from = two_users_and_a_job();
-    const IamHere here = after_import_of(from);
+    const LocalIam here = after_import_of(from);
     from.users["ada"].secret = "other";
     from.service_accounts["theirs"] = {.parent = "ada", .is_enabled = true};
     const IamPlan plan = plan_minio_iam(from, here);
@@ -309,7 +309,7 @@ TEST(MinioIamPlan, ANamesakeFromAnotherStoreAddsNoKeyToAUser) {
 
 TEST(MinioIamPlan, NamesUsersAndKeysThatHaveGoneThere) {
     MinioIam from = two_users_and_a_job();
-    const IamHere here = after_import_of(from);
+    const LocalIam here = after_import_of(from);
     from.users.erase("bob");
     from.service_accounts.clear();
     EXPECT_EQ(outcomes(plan_minio_iam(from, here)),
@@ -324,7 +324,7 @@ TEST(MinioIamPlan, NobodyGetsAnAllowWithoutItsDenyOrTheRightsOfANamesake) {
         from.users[name] = {.secret = "s", .is_enabled = true, .policies = {"all"}};
     from.service_accounts["job"] = {.parent = "eve",
                                     .policy = policy(R"({"Effect":"Allow","Action":"admin:*"})")};
-    IamHere here = empty_cluster();
+    LocalIam here = empty_cluster();
     here.entities.resize(2);
     here.entities[0].set_kind(proto::Entity::POLICY);
     here.entities[0].set_name("limit");

@@ -318,7 +318,7 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const Context*
         if (setting == "versioning") {
             co_return std::unexpected(naming_bucket_right(failure, "s3:GetBucketVersioning"));
         }
-        if (failure.is_passing() || failure.is_key_refused()) co_return std::unexpected(failure);
+        if (failure.is_transient() || failure.is_key_refused()) co_return std::unexpected(failure);
         if (failure.status == 404) continue;
         documents.refused.insert(setting);
         bucket.findings.push_back(finding_about_bucket(

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "transfer/import/comparison.h"
-#include "transfer/import/mending.h"
+#include "transfer/import/lost_bytes_repair.h"
 #include "transfer/import/stages.h"
 #include "transfer/import/walks.h"
 
@@ -80,7 +80,7 @@ class UnreadableVersions {
     std::set<std::pair<std::string, std::string>> found_;  // key, and id as it is listed
 };
 
-ComparisonTerms terms_of_comparison(ImportRun* run, const std::string& bucket) {
+ComparisonOptions terms_of_comparison(ImportRun* run, const std::string& bucket) {
     const proto::Import& job = run->row();
     const auto is_only = is_only_source(run->context().metadata->here(), job.url(), bucket);
     return {.lists_removals = job.is_dry_run(),
@@ -146,14 +146,14 @@ class ListingMerge {
                 there.has_more = next != nullptr && next->key == key;
                 if (!there.has_more || there.versions.size() >= kWindow) break;
                 ++run_->versions_done;
-                digests_.source = chained(digests_.source, *next);
+                digests_.source = extend_hash_chain(digests_.source, *next);
                 there.versions.push_back({.listed = source_.pop()});
             }
             for (;;) {
                 const ComparedVersion* const next = co_await own_.peek();
                 here.has_more = next != nullptr && next->listed.key == key;
                 if (!here.has_more || here.versions.size() >= kWindow) break;
-                digests_.own = chained(digests_.own, next->listed);
+                digests_.own = extend_hash_chain(digests_.own, next->listed);
                 here.versions.push_back(own_.pop());
                 if (unreadable_.has(here.versions.back().listed)) {
                     co_await mend(&here.versions.back(), &tally);
@@ -168,13 +168,13 @@ class ListingMerge {
     ImportRun* run_;
     ImportLedger* ledger_;
     SourceWalk source_;
-    OwnWalk own_;
+    LocalWalk own_;
     UnreadableVersions unreadable_;
     ImportLedger::Digests digests_;
-    const ComparisonTerms terms_;
+    const ComparisonOptions terms_;
 };
 
-Task<void> wake_lifecycle(ImportRun* run, base::BucketId bucket) {
+Task<void> resume_lifecycle(ImportRun* run, base::BucketId bucket) {
     proto::Command command;
     *command.mutable_caller() = run->caller();
     command.mutable_rest_lifecycle()->set_bucket_id(std::string(bucket.view()));
@@ -205,7 +205,7 @@ Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger) {
     }
     // First, so that no later run compares what the rules have begun to delete.
     co_await ledger->step();
-    co_await wake_lifecycle(run, *id);
+    co_await resume_lifecycle(run, *id);
 }
 
 }  // namespace hamster::transfer

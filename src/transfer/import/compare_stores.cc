@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "meta/view/imports.h"
+#include "transfer/import/bucket_checks.h"
 #include "transfer/import/source_settings.h"
 #include "transfer/import/stages.h"
-#include "transfer/import/verdicts.h"
 
 namespace hamster::transfer {
 
@@ -59,7 +59,7 @@ Task<ImportTally> compare_bucket_lists(ImportRun* run) {
 }
 
 // Those that this store does not share.
-std::vector<const char*> habits_of_minio(const proto::ClusterSettings& here) {
+std::vector<const char*> minio_differences(const proto::ClusterSettings& here) {
     std::vector<const char*> habits;
     if (here.cors_origins().empty()) {
         habits.push_back(
@@ -90,7 +90,7 @@ Task<void> compare_stores(ImportRun* run, ImportLedger* ledger) {
     if (ledger->progress().source_kind() == "MinIO") {
         const auto settings = run->context().metadata->here().settings();
         for (const char* const habit :
-             habits_of_minio(settings.value_or(proto::ClusterSettings()))) {
+             minio_differences(settings.value_or(proto::ClusterSettings()))) {
             tally.find_of_bucket(finding_about_bucket(proto::Finding::NOTE, "", habit));
         }
     }

@@ -9,7 +9,7 @@
 
 #include "base/encoding.h"
 #include "crypto/digest.h"
-#include "transfer/seen_version.h"
+#include "transfer/observed_version.h"
 
 namespace hamster::transfer {
 
@@ -20,8 +20,8 @@ std::uint64_t compared_date_of(const s3client::ListedVersion& version) {
     return version.id.empty() ? version.modified_ms / 1000 * 1000 : version.modified_ms;
 }
 
-SeenVersion seen_by_import(const s3client::ListedVersion& version) {
-    SeenVersion seen = seen_in_listing(version);
+ObservedVersion seen_by_import(const s3client::ListedVersion& version) {
+    ObservedVersion seen = observed_in_listing(version);
     seen.modified_ms = compared_date_of(version);
     return seen;
 }
@@ -33,8 +33,8 @@ void name_unreadable(const ComparedVersion& here, ImportTally* tally) {
                     here.unreadable);
 }
 
-void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion& here,
-                     bool is_in_order, ImportTally* tally) {
+void judge_matching_versions(const s3client::ListedVersion& there, const ComparedVersion& here,
+                             bool is_in_order, ImportTally* tally) {
     VersionComparison found = compare_versions(seen_by_import(there), seen_by_import(here.listed));
     const bool is_overwritten = here.is_written_here && !found.is_equal();
     if (!is_in_order) found.add_wrong_order();
@@ -54,7 +54,7 @@ void judge_namesakes(const s3client::ListedVersion& there, const ComparedVersion
 }
 
 // Why mirroring leaves it. Empty: it does not.
-std::string_view obstacle_to_removal(const ComparedVersion& here, const ComparisonTerms& terms) {
+std::string_view obstacle_to_removal(const ComparedVersion& here, const ComparisonOptions& terms) {
     if (terms.is_copy) return "the source has only a copy of this bucket";
     if (here.provenance == Provenance::kOther) return "no import from this address has brought it";
     if (here.provenance == Provenance::kUnmarked && !terms.takes_unmarked) {
@@ -64,7 +64,7 @@ std::string_view obstacle_to_removal(const ComparedVersion& here, const Comparis
     return here.is_locked ? "it is locked here" : "";
 }
 
-void list_removal(const ComparedVersion& here, const ComparisonTerms& terms, ImportTally* tally) {
+void list_removal(const ComparedVersion& here, const ComparisonOptions& terms, ImportTally* tally) {
     if (here.is_written_here) return;
     const std::string_view obstacle = obstacle_to_removal(here, terms);
     if (obstacle.empty()) {
@@ -84,7 +84,7 @@ bool changes_answer(const ComparedVersion& here, bool is_live_there) {
 }
 
 void judge_written_here(const ComparedVersion& here, bool is_live_there,
-                        const ComparisonTerms& terms, ImportTally* tally) {
+                        const ComparisonOptions& terms, ImportTally* tally) {
     const bool covers = is_live_there && here.listed.is_latest;
     if (covers && here.expires_only_here && !terms.is_copy) {
         return tally->find(proto::Finding::DIFFERENT, here.listed,
@@ -102,8 +102,8 @@ void judge_written_here(const ComparedVersion& here, bool is_live_there,
                 changes_answer(here, is_live_there) ? kind : "");
 }
 
-void judge_only_here(const ComparedVersion& here, bool is_live_there, const ComparisonTerms& terms,
-                     ImportTally* tally) {
+void judge_only_here(const ComparedVersion& here, bool is_live_there,
+                     const ComparisonOptions& terms, ImportTally* tally) {
     if (terms.lists_removals) return list_removal(here, terms, tally);
     if (terms.is_copy && !here.unreadable.empty()) return name_unreadable(here, tally);
     if (here.is_written_here) return judge_written_here(here, is_live_there, terms, tally);
@@ -125,7 +125,7 @@ void judge_only_here(const ComparedVersion& here, bool is_live_there, const Comp
                 difference::kDeleted);
 }
 
-void judge_only_there(const s3client::ListedVersion& there, const ComparisonTerms& terms,
+void judge_only_there(const s3client::ListedVersion& there, const ComparisonOptions& terms,
                       ImportTally* tally) {
     if (terms.fetches_back && there.is_marker) {
         tally->find(proto::Finding::NOTE, there, "this delete marker is not fetched back",
@@ -138,7 +138,7 @@ void judge_only_there(const s3client::ListedVersion& there, const ComparisonTerm
 }  // namespace
 
 void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
-                   const ComparisonTerms& terms) {
+                   const ComparisonOptions& terms) {
     std::vector<ComparedVersion>& there = source->versions;
     std::vector<ComparedVersion>& here = own->versions;
     std::map<std::string_view, std::size_t> unmatched;
@@ -180,8 +180,8 @@ void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
             // The current version must be the first one, whatever order the source lists in.
             const bool is_buried = there[i].listed.is_latest && !there.front().listed.is_latest;
             const bool is_in_order = matched[rank++] == partner->second && !is_buried;
-            judge_namesakes(there[i].listed, here[partner->second], is_in_order || is_reordered,
-                            tally);
+            judge_matching_versions(there[i].listed, here[partner->second],
+                                    is_in_order || is_reordered, tally);
         } else {
             judge_only_there(there[i].listed, terms, tally);
         }
@@ -196,7 +196,7 @@ void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
     here.erase(here.begin(), here.begin() + static_cast<std::ptrdiff_t>(here_end));
 }
 
-std::string chained(const std::string& digest, const s3client::ListedVersion& version) {
+std::string extend_hash_chain(const std::string& digest, const s3client::ListedVersion& version) {
     std::string bytes = digest;
     const auto put_text = [&bytes](std::string_view text) {
         base::put_be32(bytes, static_cast<std::uint32_t>(text.size()));

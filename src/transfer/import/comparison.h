@@ -30,7 +30,7 @@ struct ComparedSide {
     bool has_more = false;  // of this key; then `versions` is not empty
 };
 
-struct ComparisonTerms {
+struct ComparisonOptions {
     bool lists_removals = false;  // only report what `-mirror` would remove, and what not
     bool takes_unmarked = false;  // treat Provenance::kUnmarked as from this source
     // the operator accepts that versions deleted at the source stay here
@@ -42,9 +42,9 @@ struct ComparisonTerms {
 // Compares as many versions as can be decided without seeing more, and removes them from both
 // sides. That is at least one version, and all of them if neither side has more.
 void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
-                   const ComparisonTerms& terms = {});
+                   const ComparisonOptions& terms = {});
 
 // Extends the hash chain over a listing by one version. The first `digest` is empty.
-std::string chained(const std::string& digest, const s3client::ListedVersion& version);
+std::string extend_hash_chain(const std::string& digest, const s3client::ListedVersion& version);
 
 }  // namespace hamster::transfer

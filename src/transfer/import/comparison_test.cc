@@ -7,7 +7,7 @@
 
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
-#include "s3/ops/foreign/judging.h"
+#include "s3/ops/foreign/validation.h"
 #include "transfer/import/fetch.h"
 #include "transfer/import/listed.h"
 
@@ -97,7 +97,7 @@ TEST(ImportComparison, WhatIsADifferenceChangesTheChain) {
         ImportTally tally;
         compare_sides(&source, &own, &tally);
         EXPECT_EQ(tally.counts.different(), 1U);
-        EXPECT_NE(chained("", here.listed), chained("", version('a').listed));
+        EXPECT_NE(extend_hash_chain("", here.listed), extend_hash_chain("", version('a').listed));
     }
 }
 
@@ -111,7 +111,7 @@ TEST(ImportComparison, ASecondWriteInTheSameSecondShowsInItsMetadata) {
         return there;
     };
     s3::ops::ForeignVersion first = written(5'100, "draft");
-    ASSERT_TRUE(s3::ops::judge_foreign(&first, false));
+    ASSERT_TRUE(s3::ops::validate_foreign(&first, false));
     proto::Version here = first.version;
     *here.mutable_origin() = first.foreign.origin();
     here.set_modified_ms(first.foreign.modified_ms());

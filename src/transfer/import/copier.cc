@@ -21,7 +21,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kVanishedAtSource = "the source has deleted it while the import ran";
-constexpr std::string_view kNamesakeStays =
+constexpr std::string_view kConflictingVersionStays =
     "another version has its key and id here, and stays. If that of the source is right, delete "
     "the one here and import again";
 
@@ -66,7 +66,7 @@ void stay_below_expiry(const meta::View& view, const base::BucketId& bucket, con
 
 // Then a recovery, or a restored backup, may have lost a change that a copy still has.
 bool is_as_recovered(const meta::View& view, const proto::Version& version) {
-    const auto setbacks = meta::feed_leaps(view.recoveries().value_or(proto::Recoveries()));
+    const auto setbacks = meta::feed_jumps(view.recoveries().value_or(proto::Recoveries()));
     if (setbacks.empty()) return false;
     const proto::ChangeDates& dates = version.changed();
     return std::max({version.has_origin() ? version.modified_ms() : meta::made_stamp_of(version),
@@ -75,9 +75,9 @@ bool is_as_recovered(const meta::View& view, const proto::Version& version) {
 }
 
 // Whether it is here now.
-bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
+bool count_taken(const s3::ops::ForeignWriteResult& taken, const VersionFetch& fetch,
                  const s3client::ListedVersion& listed, ImportTally* tally) {
-    using Kind = s3::ops::Taken::Result;
+    using Kind = s3::ops::ForeignWriteResult::Result;
     proto::ImportCounts& counts = tally->counts;
     if (taken.result == Kind::kStored) {
         counts.set_copied(counts.copied() + 1);
@@ -88,7 +88,7 @@ bool count_taken(const s3::ops::Taken& taken, const VersionFetch& fetch,
     } else if (taken.result == Kind::kUnchanged) {
         counts.set_unchanged(counts.unchanged() + 1);
     } else {
-        tally->find(proto::Finding::LEFT_OUT, listed, kNamesakeStays);
+        tally->find(proto::Finding::LEFT_OUT, listed, kConflictingVersionStays);
         return false;
     }
     if (!fetch.left_out().empty()) tally->find(proto::Finding::LEFT_OUT, listed, fetch.left_out());
@@ -237,7 +237,7 @@ std::optional<VersionCopier::Fate> VersionCopier::settle_here(const s3client::Li
         return std::nullopt;
     }
     if (own.has_origin() || !run_->accepts(difference::kWrittenHere)) {
-        tally->find(proto::Finding::LEFT_OUT, listed, kNamesakeStays);
+        tally->find(proto::Finding::LEFT_OUT, listed, kConflictingVersionStays);
     }
     return Fate::kNotHere;
 }
@@ -333,7 +333,7 @@ Task<std::string> VersionCopier::verdict_on(FetchFault fault, std::uint32_t* str
         }
         // Somebody may have aborted the upload: the next attempt begins another.
         const bool may_pass =
-            s3::ops::is_passing(*fault.here) ||
+            s3::ops::is_transient(*fault.here) ||
             (fault.here->code == s3::ErrorCode::kNoSuchUpload && ++*strikes < kStrikesIfBroken);
         co_return may_pass ? "" : text_of_fetch_fault(fault);
     }
@@ -343,7 +343,7 @@ Task<std::string> VersionCopier::verdict_on(FetchFault fault, std::uint32_t* str
     const bool works = co_await source_works();
     *strikes = works ? *strikes + 1 : 0;
     const std::uint32_t if_broken = proven_ ? kStrikesIfBroken : kStrikesIfUnproven;
-    const bool may_pass = there.is_passing() || there.is_key_refused();
+    const bool may_pass = there.is_transient() || there.is_key_refused();
     co_return *strikes < (may_pass ? if_broken : kStrikesIfRefused) ? ""
                                                                     : text_of_fetch_fault(fault);
 }
@@ -353,7 +353,7 @@ Task<bool> VersionCopier::source_works() {
         const auto answer = co_await run_->source()->open(*proven_);
         if (answer) co_return true;
         const unsigned status = answer.error().status;
-        if (answer.error().is_passing() || answer.error().is_key_refused() || status == 403) {
+        if (answer.error().is_transient() || answer.error().is_key_refused() || status == 403) {
             co_return false;
         }
         proven_.reset();  // that version has been deleted or overwritten

@@ -58,8 +58,8 @@ class VersionCopier {
     ImportRun* run_;
     base::BucketId id_;
     s3::Context s3_;
-    s3::ops::Intake intake_;
-    FetchPlace place_;
+    s3::ops::ForeignVersionWriter intake_;
+    FetchContext place_;
     // a request that has succeeded, to probe the source with
     std::optional<s3client::Call> proven_;
     // By key, between its chunks: the name of the oldest version so far that is here. The last one

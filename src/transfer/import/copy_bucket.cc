@@ -133,8 +133,8 @@ Task<void> prepare_import_bucket(ImportRun* run, ImportLedger* ledger) {
         if (!source) {
             const std::string text = fmt::format("cannot read the bucket {} at the source: {}",
                                                  name, source.error().text());
-            const bool is_hopeless = co_await run->is_hopeless(source.error(), &strikes);
-            if (is_hopeless) co_return co_await ledger->leave_out_bucket(text);
+            const bool should_give_up = co_await run->should_give_up(source.error(), &strikes);
+            if (should_give_up) co_return co_await ledger->leave_out_bucket(text);
             co_await run->back_off(failures, text);
             continue;
         }

@@ -8,7 +8,7 @@
 #include "meta/schema/limits.h"
 #include "meta/view/links.h"
 #include "s3/ops/encryption.h"
-#include "s3/ops/foreign/judging.h"
+#include "s3/ops/foreign/validation.h"
 #include "s3/ops/tags.h"
 #include "transfer/import/listed.h"
 #include "transfer/import/source_acls.h"
@@ -32,11 +32,11 @@ bool outlasts_compliance(const proto::Version& here, const proto::Version& there
 // The store does not know the request, but does not say so in the words of S3.
 bool is_misunderstood(const s3client::Failure& failure) {
     if (failure.is_unusable) return true;
-    if (failure.is_passing() || failure.is_key_refused()) return false;
+    if (failure.is_transient() || failure.is_key_refused()) return false;
     return failure.status == 200 || failure.status == 400 || failure.status == 405;
 }
 
-// Of a line of Described::not_kept.
+// Of a line of VersionInfo::not_kept.
 std::string_view difference_of_property(std::string_view text) {
     if (text.starts_with("the storage class")) return {};
     return text.starts_with("a part of its lock") ? difference::kLocks : difference::kMetadata;
@@ -57,14 +57,14 @@ bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& the
         return false;
     }
     s3::ops::ForeignVersion judged = there;
-    if (!s3::ops::judge_foreign(&judged, false)) return false;
+    if (!s3::ops::validate_foreign(&judged, false)) return false;
     proto::ObjectHeaders ours = here.headers();
     ours.clear_tags();
     judged.version.mutable_headers()->clear_tags();
     return ours.SerializeAsString() != judged.version.headers().SerializeAsString();
 }
 
-VersionFetch::VersionFetch(FetchPlace* place, const s3client::ListedVersion& listed,
+VersionFetch::VersionFetch(FetchContext* place, const s3client::ListedVersion& listed,
                            proto::Foreign foreign)
     : place_(place),
       name_{.bucket = place->bucket,
@@ -101,11 +101,11 @@ s3client::Call VersionFetch::call(std::string method) const {
     return request;
 }
 
-Fetched<s3client::Described> VersionFetch::described(const http::Head& head) {
+Fetched<s3client::VersionInfo> VersionFetch::described(const http::Head& head) {
     if (looks_unpacked(head) && !std::exchange(is_unpacked_, true)) {
         return std::unexpected(FetchFault{.there = {.message = "the source has unpacked it"}});
     }
-    auto source = s3client::described_in(head);
+    auto source = s3client::parse_version_info(head);
     if (!source) return std::unexpected(FetchFault{.there = std::move(source.error())});
     // Not every store heeds if-match.
     const std::string& etag = source->version.etag();
@@ -133,13 +133,13 @@ void VersionFetch::note_etag(bool was_md5) {
     if (is_sealed()) ++(was_md5 ? place_->sealed_with_md5 : place_->sealed_without_md5);
 }
 
-Task<Fetched<s3client::Described>> VersionFetch::head(s3client::Call request) {
+Task<Fetched<s3client::VersionInfo>> VersionFetch::head(s3client::Call request) {
     const auto answer = co_await place_->run->source()->ask(std::move(request));
     if (!answer) co_return std::unexpected(FetchFault{.there = answer.error()});
     co_return described(answer->head);
 }
 
-Task<Fetched<>> VersionFetch::adopt(s3client::Described source, bool asks_for_tags,
+Task<Fetched<>> VersionFetch::adopt(s3client::VersionInfo source, bool asks_for_tags,
                                     std::vector<proto::Pair> tags_here) {
     if (source.version.size() != version_.version.size()) {
         co_return std::unexpected(
@@ -203,11 +203,14 @@ Task<Fetched<>> VersionFetch::adopt_tags(bool are_counted, std::vector<proto::Pa
     co_return Fetched<>();
 }
 
-Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version> here) {
+Task<Fetched<s3::ops::ForeignWriteResult>> VersionFetch::attempt(
+    std::optional<proto::Version> here) {
     constexpr std::uint64_t kLargestPiece = 5ULL << 30U;  // S3
     has_got_further_ = false;
     if (version_.version.delete_marker()) {
-        if (here) co_return s3::ops::Taken{.result = s3::ops::Taken::Result::kUnchanged};
+        if (here)
+            co_return s3::ops::ForeignWriteResult{
+                .result = s3::ops::ForeignWriteResult::Result::kUnchanged};
         const s3::ops::ForeignBody none;
         auto taken = co_await place_->intake->put(version_, none);
         if (!taken) co_return std::unexpected(FetchFault{.here = std::move(taken.error())});
@@ -215,7 +218,8 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::attempt(std::optional<proto::Version
     }
     if (here) {
         auto taken = co_await follow(std::move(*here));
-        if (!taken || taken->result != s3::ops::Taken::Result::kMissing) co_return taken;
+        if (!taken || taken->result != s3::ops::ForeignWriteResult::Result::kMissing)
+            co_return taken;
     }
     const std::uint64_t size = version_.version.size();
     if (size > kLargestPiece || parts_in_etag(version_.foreign.etag()) > 0) {
@@ -251,7 +255,7 @@ Task<Fetched<>> VersionFetch::ask_for_locks() {
     proto::Version* const there = &version_.version;
     if (!there->has_retention()) {
         const auto hidden =
-            co_await s3client::ask_for_lock(place_->run->source(), name_, "retention", there);
+            co_await s3client::fetch_lock(place_->run->source(), name_, "retention", there);
         if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
         if (*hidden) {
             left_out_ =
@@ -260,7 +264,7 @@ Task<Fetched<>> VersionFetch::ask_for_locks() {
     }
     if (there->legal_hold() == proto::LEGAL_HOLD_NEVER) {
         const auto hidden =
-            co_await s3client::ask_for_lock(place_->run->source(), name_, "legal-hold", there);
+            co_await s3client::fetch_lock(place_->run->source(), name_, "legal-hold", there);
         if (!hidden) co_return std::unexpected(FetchFault{.there = hidden.error()});
         if (*hidden) {
             left_out_ =
@@ -280,14 +284,15 @@ bool VersionFetch::is_owed(const proto::Version& here) const {
            status == meta::ReplicationStatus::kFailed;
 }
 
-Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
+Task<Fetched<s3::ops::ForeignWriteResult>> VersionFetch::follow(proto::Version here) {
     const bool was_owed = is_owed(here);
     CO_TRY_ASSIGN(auto source, co_await head(call("HEAD")));
     std::vector<proto::Pair> tags(here.headers().tags().begin(), here.headers().tags().end());
     const bool asks_for_tags = !place_->always_counts_tags || !tags.empty();
     CO_TRY(co_await adopt(std::move(source), asks_for_tags, std::move(tags)));
     if (was_owed || is_owed(here))
-        co_return s3::ops::Taken{.result = s3::ops::Taken::Result::kUnchanged};
+        co_return s3::ops::ForeignWriteResult{.result =
+                                                  s3::ops::ForeignWriteResult::Result::kUnchanged};
     if (outlasts_compliance(here, version_.version,
                             place_->run->context().metadata->retention_now())) {
         left_out_ = fmt::format(
@@ -307,10 +312,10 @@ Task<Fetched<s3::ops::Taken>> VersionFetch::follow(proto::Version here) {
     co_return std::move(*taken);
 }
 
-Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_whole() {
+Task<Fetched<s3::ops::ForeignWriteResult>> VersionFetch::fetch_whole() {
     auto response = co_await place_->run->source()->open(call("GET"));
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
-    CO_TRY_ASSIGN(s3client::Described source, described(response->head()));
+    CO_TRY_ASSIGN(s3client::VersionInfo source, described(response->head()));
     const auto digests = std::exchange(source.more_digests, {});
     CO_TRY(co_await adopt(std::move(source), !place_->always_counts_tags));
     CO_TRY(check_named_key());

@@ -1,8 +1,8 @@
 // Downloads one object version from the source of an import (the other S3 store) with its metadata,
-// tags and locks, and stores it in this cluster through s3::ops::Intake. A multipart object is
-// fetched part by part, in parallel. Each attempt() ends at its first failure; the caller decides
-// whether to retry, and the next attempt keeps the parts that have arrived. Use it on the event
-// loop of the Context.
+// tags and locks, and stores it in this cluster through s3::ops::ForeignVersionWriter. A multipart
+// object is fetched part by part, in parallel. Each attempt() ends at its first failure; the caller
+// decides whether to retry, and the next attempt keeps the parts that have arrived. Use it on the
+// event loop of the Context.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "runtime/sync.h"
-#include "s3/ops/foreign/intake.h"
+#include "s3/ops/foreign/foreign_version_writer.h"
 #include "s3client/listings.h"
 #include "s3client/objects.h"
 #include "transfer/import/run.h"
@@ -31,9 +31,9 @@ template <class T = void>
 using Fetched = std::expected<T, FetchFault>;
 
 // What all fetches of one bucket share. The pointees must outlive each fetch.
-struct FetchPlace {
+struct FetchContext {
     ImportRun* run = nullptr;
-    s3::ops::Intake* intake = nullptr;
+    s3::ops::ForeignVersionWriter* intake = nullptr;
     std::string bucket = {};
     bool has_versions = false;
     // Whether each GET and HEAD response has the count of tags. AWS and Hamster omit it for a key
@@ -55,10 +55,11 @@ bool is_rewritten(const proto::Version& here, const s3::ops::ForeignVersion& the
 
 class VersionFetch {
   public:
-    VersionFetch(FetchPlace* place, const s3client::ListedVersion& listed, proto::Foreign foreign);
+    VersionFetch(FetchContext* place, const s3client::ListedVersion& listed,
+                 proto::Foreign foreign);
 
     // `here` is this very version, if this cluster has it already. The result is never kMissing.
-    runtime::Task<Fetched<s3::ops::Taken>> attempt(std::optional<proto::Version> here);
+    runtime::Task<Fetched<s3::ops::ForeignWriteResult>> attempt(std::optional<proto::Version> here);
     // Removes the parts that have arrived.
     runtime::Task<void> abandon();
 
@@ -88,13 +89,13 @@ class VersionFetch {
     };
 
     [[nodiscard]] s3client::Call call(std::string method) const;
-    [[nodiscard]] Fetched<s3client::Described> described(const http::Head& head);
+    [[nodiscard]] Fetched<s3client::VersionInfo> described(const http::Head& head);
     [[nodiscard]] bool etag_may_be_md5() const;
     [[nodiscard]] bool is_sealed() const;
     void note_etag(bool was_md5);
-    runtime::Task<Fetched<s3client::Described>> head(s3client::Call request);
+    runtime::Task<Fetched<s3client::VersionInfo>> head(s3client::Call request);
     // Fills in the version, with its tags. `tags_here` stay if those cannot be read.
-    runtime::Task<Fetched<>> adopt(s3client::Described source, bool asks_for_tags,
+    runtime::Task<Fetched<>> adopt(s3client::VersionInfo source, bool asks_for_tags,
                                    std::vector<proto::Pair> tags_here = {});
     runtime::Task<Fetched<>> adopt_tags(bool are_counted, std::vector<proto::Pair> tags_here);
     // Refuses a version whose KMS key is missing here. A copy under another key can only be
@@ -104,20 +105,20 @@ class VersionFetch {
     runtime::Task<Fetched<>> ask_for_locks();
     // Whether replication has still to send this version's tags and locks to the source.
     [[nodiscard]] bool is_owed(const proto::Version& here) const;
-    runtime::Task<Fetched<s3::ops::Taken>> follow(proto::Version here);
-    runtime::Task<Fetched<s3::ops::Taken>> fetch_whole();
+    runtime::Task<Fetched<s3::ops::ForeignWriteResult>> follow(proto::Version here);
+    runtime::Task<Fetched<s3::ops::ForeignWriteResult>> fetch_whole();
     // These in fetch_parts.cc.
-    runtime::Task<Fetched<s3::ops::Taken>> fetch_in_parts();
+    runtime::Task<Fetched<s3::ops::ForeignWriteResult>> fetch_in_parts();
     runtime::Task<Fetched<bool>> source_gives_parts();
     // Takes the slots that no key uses.
     runtime::Task<void> fetch_pieces(PartWork* work);
     runtime::Task<void> help_with_pieces(PartWork* work);
     runtime::Task<void> fetch_into(PartWork* work, Piece piece);
     runtime::Task<Fetched<proto::Part>> fetch_piece(Piece piece);
-    runtime::Task<Fetched<s3::ops::Taken>> complete(std::vector<proto::Part> parts,
-                                                    bool are_parts_of_source);
+    runtime::Task<Fetched<s3::ops::ForeignWriteResult>> complete(std::vector<proto::Part> parts,
+                                                                 bool are_parts_of_source);
 
-    FetchPlace* place_;
+    FetchContext* place_;
     s3client::VersionName name_;
     s3::ops::ForeignVersion version_;
     std::vector<NotKept> not_kept_;

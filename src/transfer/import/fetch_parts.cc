@@ -28,7 +28,7 @@ Task<Fetched<bool>> VersionFetch::source_gives_parts() {
     co_return std::unexpected(first.error());
 }
 
-Task<Fetched<s3::ops::Taken>> VersionFetch::fetch_in_parts() {
+Task<Fetched<s3::ops::ForeignWriteResult>> VersionFetch::fetch_in_parts() {
     constexpr std::uint64_t kSmallestRange = 64ULL << 20U;
     constexpr std::uint64_t kLargestPart = 5ULL << 30U;  // S3
     CO_TRY_ASSIGN(auto source, co_await head(call("HEAD")));
@@ -132,7 +132,7 @@ Task<Fetched<proto::Part>> VersionFetch::fetch_piece(Piece piece) {
     }
     auto response = co_await place_->run->source()->open(std::move(request));
     if (!response) co_return std::unexpected(FetchFault{.there = response.error()});
-    CO_TRY_ASSIGN(const s3client::Described source, described(response->head()));
+    CO_TRY_ASSIGN(const s3client::VersionInfo source, described(response->head()));
     // Where a part of the source begins is judged when all are here.
     const bool is_in_place =
         piece.length ? source.offset == piece.offset : (source.offset == 0) == (piece.number == 1);
@@ -155,8 +155,8 @@ Task<Fetched<proto::Part>> VersionFetch::fetch_piece(Piece piece) {
     co_return std::move(*part);
 }
 
-Task<Fetched<s3::ops::Taken>> VersionFetch::complete(std::vector<proto::Part> parts,
-                                                     bool are_parts_of_source) {
+Task<Fetched<s3::ops::ForeignWriteResult>> VersionFetch::complete(std::vector<proto::Part> parts,
+                                                                  bool are_parts_of_source) {
     std::string md5s;
     for (const proto::Part& part : parts) md5s += part.md5();
     const std::string digest = crypto::md5(base::as_bytes(md5s));

@@ -10,8 +10,8 @@
 
 #include "access/condition_keys.h"
 #include "access/foreign_statements.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 
 namespace hamster::transfer {
 
@@ -176,7 +176,7 @@ NarrowedPolicy narrow(std::string_view text, std::string_view bucket) {
             kept.emplace_back(wider_denial(draft));
         }
     }
-    if (bucket.empty()) access::foreign::deny_other_ways_to_share(drafts, &kept);
+    if (bucket.empty()) access::foreign::deny_other_sharing_actions(drafts, &kept);
     out.document = document_with(std::move(kept));
     if (out.document.empty()) return out;
     const PolicyKind kind = bucket.empty() ? PolicyKind::kIdentity : PolicyKind::kBucket;

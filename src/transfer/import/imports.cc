@@ -80,7 +80,7 @@ Task<void> pass_import_stages(ImportRun* run, ImportLedger* ledger) {
         co_await ledger->begin_stage(next);
     }
     if (ledger->progress().stage() == Progress::REMOVE) {
-        co_await remove_shown(run, ledger);
+        co_await remove_deleted_at_source(run, ledger);
         co_await ledger->begin_stage(Progress::COMPARE);
     }
     if (ledger->progress().stage() == Progress::COMPARE) {
@@ -106,7 +106,7 @@ class Importer {
         if (running_ == nullptr) co_return co_await start_run(job);
         ImportRun& run = running_->run;
         run.set_rate(row->bytes_per_s());
-        if (run.goes_in_circles()) co_return jobs::Next::busy();
+        if (run.is_stuck_retrying()) co_return jobs::Next::busy();
         job->report(running_->ledger.stage_progress());
         const std::uint64_t work = run.work_done();
         if (std::exchange(running_->work_reported, work) != work) job->advance();
@@ -139,7 +139,7 @@ class Importer {
         CO_TRY(view);
         CO_TRY_ASSIGN(auto row, running_import_in(*view));
         if (!row) co_return jobs::Next::idle();
-        if (jobs::is_shut(context_->outlet)) co_return jobs::waits_for_outlet();
+        if (jobs::is_egress_closed(context_->egress_gate)) co_return jobs::waits_for_egress_gate();
         auto source = import_source_in(*context_, *view);
         running_ = std::make_unique<Running>(context_, job, std::move(*row),
                                              source ? std::move(*source) : nullptr);
@@ -171,7 +171,7 @@ Task<std::optional<base::BucketId>> made_bucket_id(ImportRun* run, std::string n
 jobs::Spec import_spec(const Context* context) {
     const auto importer = std::make_shared<Importer>(context);
     return {.name = "import",
-            .who = jobs::Who::kLeader,
+            .who = jobs::RunsOn::kLeader,
             .every = std::chrono::milliseconds(context->options.look_every_ms),
             .loop = context->world,
             .step = [importer](jobs::Job* job) { return importer->step(job); },

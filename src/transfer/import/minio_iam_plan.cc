@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "iam/key_names.h"
 #include "iam/policy_names.h"
 #include "iam/rules.h"
@@ -21,7 +21,7 @@ namespace {
 
 class MinioIamPlanner {
   public:
-    MinioIamPlanner(const MinioIam* from, const IamHere* here) : from_(from), here_(here) {
+    MinioIamPlanner(const MinioIam* from, const LocalIam* here) : from_(from), here_(here) {
         for (const Entity& entity : here->entities) taken_[place_of(entity)] = entity;
     }
 
@@ -341,7 +341,7 @@ class MinioIamPlanner {
         }
     }
 
-    void compare_key(const IamPlan::NewKey& key, const IamHere::Key& old) {
+    void compare_key(const IamPlan::NewKey& key, const LocalIam::Key& old) {
         const std::string& id = key.pair.access_key_id;
         const bool is_same_pair =
             old.row.user_id() == key.user_id && old.secret == key.pair.secret_access_key;
@@ -364,7 +364,7 @@ class MinioIamPlanner {
     }
 
     const MinioIam* from_;
-    const IamHere* here_;
+    const LocalIam* here_;
     IamPlan plan_;
     std::map<std::pair<int, std::string>, Entity> taken_;
     std::set<std::string> used_;  // policies
@@ -377,7 +377,7 @@ class MinioIamPlanner {
 
 }  // namespace
 
-IamPlan plan_minio_iam(const MinioIam& from, const IamHere& here) {
+IamPlan plan_minio_iam(const MinioIam& from, const LocalIam& here) {
     return MinioIamPlanner(&from, &here).run();
 }
 

@@ -18,7 +18,7 @@
 namespace hamster::transfer {
 
 // The identities that this cluster has now, and the checks that it applies to new ones.
-struct IamHere {
+struct LocalIam {
     struct Key {
         proto::Credential row = {};
         std::string secret = {};  // only if the file names the key
@@ -58,6 +58,6 @@ struct IamPlan {
     std::vector<NewKey> keys = {};
 };
 
-IamPlan plan_minio_iam(const MinioIam& from, const IamHere& here);
+IamPlan plan_minio_iam(const MinioIam& from, const LocalIam& here);
 
 }  // namespace hamster::transfer

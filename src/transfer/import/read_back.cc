@@ -3,15 +3,15 @@
 #include <fmt/format.h>
 
 #include "s3/ops/encryption.h"
-#include "transfer/seen_version.h"
+#include "transfer/observed_version.h"
 
 namespace hamster::transfer {
 
 namespace {
 
 // Only what belongs to this kind of difference.
-SeenVersion seen_in_part(const proto::Version& version, std::string_view kind,
-                         std::uint64_t now_ms) {
+ObservedVersion seen_in_part(const proto::Version& version, std::string_view kind,
+                             std::uint64_t now_ms) {
     proto::Version part;
     if (kind == difference::kMetadata) {
         *part.mutable_headers() = version.headers();
@@ -24,12 +24,12 @@ SeenVersion seen_in_part(const proto::Version& version, std::string_view kind,
             *part.mutable_retention() = version.retention();
         part.set_legal_hold(version.legal_hold());
     } else {
-        SeenVersion seen;
+        ObservedVersion seen;
         seen.is_encrypted = version.encryption().kind() != proto::Encryption::NONE;
         seen.key_name = s3::ops::master_of(version.encryption().key_id());
         return seen;
     }
-    return seen_in_full(part);
+    return observed_in_full(part);
 }
 
 }  // namespace

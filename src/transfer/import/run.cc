@@ -89,7 +89,7 @@ void ImportRun::note_error(std::uint32_t failures, std::string why) {
     job_->note_error(std::move(why));
 }
 
-bool ImportRun::goes_in_circles() const {
+bool ImportRun::is_stuck_retrying() const {
     constexpr runtime::Micros kLately = std::chrono::minutes(10);  // less than a stall
     return lasting_error_at_ && versions_done == versions_at_error_ &&
            context_->world->clock.now() - *lasting_error_at_ < kLately;
@@ -124,10 +124,10 @@ void ImportRun::note_failure(const s3client::Failure& failure) {
     successes_ = 0;
 }
 
-Task<bool> ImportRun::is_hopeless(s3client::Failure failure, std::uint32_t* strikes) {
+Task<bool> ImportRun::should_give_up(s3client::Failure failure, std::uint32_t* strikes) {
     constexpr std::uint32_t kMostStrikes = 6;
     bool counts = failure.is_unusable ||
-                  (!failure.is_passing() && !failure.is_key_refused() && failure.status != 403);
+                  (!failure.is_transient() && !failure.is_key_refused() && failure.status != 403);
     if (counts) {
         const auto listed = co_await s3client::list_buckets(source());
         counts = listed || listed.error().code == "AccessDenied";

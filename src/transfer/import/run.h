@@ -77,7 +77,7 @@ class ImportRun {
     // Whether to give up a request: it was refused, or got an unusable response, several times in a
     // row while the source otherwise worked. A missing permission is never given up on, but
     // retried.
-    runtime::Task<bool> is_hopeless(s3client::Failure failure, std::uint32_t* strikes);
+    runtime::Task<bool> should_give_up(s3client::Failure failure, std::uint32_t* strikes);
 
     // Work of this run, whether it is noted or not: for the speed.
     std::uint64_t bytes_done = 0;
@@ -88,14 +88,14 @@ class ImportRun {
     }
     // Whether something has lately failed again and again, and no version was finished since. The
     // bytes of those attempts then do not count as progress.
-    [[nodiscard]] bool goes_in_circles() const;
+    [[nodiscard]] bool is_stuck_retrying() const;
 
   private:
     const Context* context_;
     jobs::Job* job_;
     proto::Import row_;
     std::unique_ptr<s3client::Client> source_;
-    jobs::Pace pace_;
+    jobs::RateLimiter pace_;
     Throttle throttle_;
     runtime::Stop over_;
     std::uint64_t requests_done_ = 0;

@@ -29,7 +29,7 @@ Task<s3client::Outcome<std::string>> loss_of_acl(ImportRun* run, s3client::Versi
     const s3client::Failure& failure = answer.error();
     if (failure.is_unsupported() || failure.is_unusable || failure.status == 404)
         co_return std::string();
-    if (failure.is_passing() || failure.is_key_refused()) co_return std::unexpected(failure);
+    if (failure.is_transient() || failure.is_key_refused()) co_return std::unexpected(failure);
     co_return "ACL: it cannot be read, and what it may grant is not kept. The key of the source needs s3:GetObjectAcl and s3:GetObjectVersionAcl: " + failure.text();
 }
 

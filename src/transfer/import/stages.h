@@ -16,8 +16,9 @@
 namespace hamster::transfer {
 
 // These three cover all buckets. The last one ends the import.
-runtime::Task<void> survey_source(ImportRun* run, ImportLedger* ledger);   // survey.cc
-runtime::Task<void> remove_shown(ImportRun* run, ImportLedger* ledger);    // remove_shown.cc
+runtime::Task<void> survey_source(ImportRun* run, ImportLedger* ledger);  // survey.cc
+runtime::Task<void> remove_deleted_at_source(ImportRun* run,
+                                             ImportLedger* ledger);        // remove_deleted.cc
 runtime::Task<void> compare_stores(ImportRun* run, ImportLedger* ledger);  // compare_stores.cc
 // These two work on the ledger's current bucket.
 runtime::Task<void> copy_bucket(ImportRun* run, ImportLedger* ledger);     // copy_bucket.cc

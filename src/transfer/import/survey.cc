@@ -6,11 +6,11 @@
 #include "meta/schema/origin.h"
 #include "meta/view/imports.h"
 #include "meta/view/named_versions.h"
+#include "transfer/import/bucket_checks.h"
 #include "transfer/import/bucket_settings.h"
-#include "transfer/import/rights_probe.h"
+#include "transfer/import/permission_probe.h"
 #include "transfer/import/source_acls.h"
 #include "transfer/import/stages.h"
-#include "transfer/import/verdicts.h"
 #include "transfer/import/walks.h"
 
 namespace hamster::transfer {
@@ -44,7 +44,7 @@ class SourceSurvey {
 
     Task<void> wait_or_fail(std::uint32_t failures, std::string what, s3client::Failure failure) {
         const std::string text = fmt::format("{}: {}", what, failure.text());
-        if (failure.is_passing() || has_begun()) {
+        if (failure.is_transient() || has_begun()) {
             co_await run_->back_off(failures, text);
         } else {
             run_->fail(fmt::format("{}: {} Check {}", what, failure.sentence(),
@@ -65,7 +65,7 @@ class SourceSurvey {
                 break;
             }
             // A key may be allowed its buckets, but not the list of all.
-            if (!takes_all() && !listed.error().is_passing()) break;
+            if (!takes_all() && !listed.error().is_transient()) break;
             co_await wait_or_fail(failures, "cannot list the buckets of the source",
                                   listed.error());
         }
@@ -104,7 +104,7 @@ class SourceSurvey {
     // Else the source or the key pair is at fault, and all other buckets would fail too.
     Task<bool> is_fault_of_bucket(s3client::Failure failure) {
         if (failure.code == "NoSuchBucket") co_return true;
-        if (failure.is_passing() || failure.is_key_refused() || !takes_all()) co_return false;
+        if (failure.is_transient() || failure.is_key_refused() || !takes_all()) co_return false;
         const auto listed = co_await s3client::list_buckets(run_->source());
         co_return listed.has_value();
     }
@@ -124,7 +124,7 @@ class SourceSurvey {
             if (source) co_return co_await enter_planned(std::move(*source));
             const std::string text = cannot_read(name) + ": " + source.error().text();
             bool is_lasting = co_await is_fault_of_bucket(source.error());
-            if (!is_lasting) is_lasting = co_await run_->is_hopeless(source.error(), &strikes);
+            if (!is_lasting) is_lasting = co_await run_->should_give_up(source.error(), &strikes);
             if (is_lasting) {
                 proto::ImportBucket row;
                 row.set_name(name);
@@ -173,7 +173,7 @@ class SourceSurvey {
             samples_acls = co_await may_have_acls(run_, ledger_->bucket().name(),
                                                   ledger_->progress().source_kind());
         }
-        RightsProbe rights(run_, ledger_->bucket(), samples_acls);
+        PermissionProbe rights(run_, ledger_->bucket(), samples_acls);
         ImportTally tally;
         for (;;) {
             const KeyChunk chunk = co_await walk.next_chunk();
@@ -252,7 +252,7 @@ class SourceSurvey {
 
     ImportRun* run_;
     ImportLedger* ledger_;
-    meta::Stock growth_;  // of the buckets that this run has counted
+    meta::UsageAmount growth_;  // of the buckets that this run has counted
 };
 
 }  // namespace

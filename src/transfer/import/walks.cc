@@ -60,7 +60,7 @@ Task<s3client::Outcome<>> SourceWalk::find_expected_key() {
         .bucket = listing_.bucket, .after = {.key = last_.key}, .limit = 2, .has_versions = false};
     const auto page = co_await s3client::list_versions(run_->source(), current);
     if (!page && !page.error().is_unusable &&
-        (page.error().is_passing() || page.error().is_key_refused())) {
+        (page.error().is_transient() || page.error().is_key_refused())) {
         co_return std::unexpected(page.error());
     }
     // A refusal stops nothing: a key pair may be allowed to list versions only.
@@ -122,8 +122,8 @@ Task<const s3client::ListedVersion*> SourceWalk::peek() {
             obstacle_ = kSourceBucketIsGone;
             has_more_ = false;
         } else {
-            const bool is_hopeless = co_await run_->is_hopeless(page.error(), &strikes);
-            if (is_hopeless) {
+            const bool should_give_up = co_await run_->should_give_up(page.error(), &strikes);
+            if (should_give_up) {
                 obstacle_ = "the source does not list all of it: " + page.error().sentence() +
                             " Copy the rest with an S3 client";
                 has_more_ = false;
@@ -161,8 +161,8 @@ Task<KeyChunk> SourceWalk::next_chunk() {
     co_return chunk;
 }
 
-OwnWalk::OwnWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
-                 std::string after)
+LocalWalk::LocalWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
+                     std::string after)
     : run_(run),
       bucket_(id),
       has_rules_of_source_(std::ranges::count(bucket.settings(), "lifecycle") > 0),
@@ -171,7 +171,7 @@ OwnWalk::OwnWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::
     query_.limit = run->context().options.page_size;
 }
 
-Task<const ComparedVersion*> OwnWalk::peek() {
+Task<const ComparedVersion*> LocalWalk::peek() {
     while (page_.empty() && has_more_) {
         const auto view = co_await run_->view();
         if (!view) break;
@@ -199,7 +199,7 @@ Task<const ComparedVersion*> OwnWalk::peek() {
     co_return page_.empty() || run_->is_over() ? nullptr : &page_.front();
 }
 
-ComparedVersion OwnWalk::pop() {
+ComparedVersion LocalWalk::pop() {
     ComparedVersion version = std::move(page_.front());
     page_.pop_front();
     return version;

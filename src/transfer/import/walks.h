@@ -1,6 +1,7 @@
 // Two iterators over all object versions of a bucket in listing order, for an import: SourceWalk
-// lists the source (the other S3 store), and OwnWalk this cluster. Both fetch a page at a time, and
-// retry transient failures. Use them on the event loop of the Context; the run must outlive them.
+// lists the source (the other S3 store), and LocalWalk this cluster. Both fetch a page at a time,
+// and retry transient failures. Use them on the event loop of the Context; the run must outlive
+// them.
 #pragma once
 
 #include <deque>
@@ -63,10 +64,10 @@ class SourceWalk {
     std::optional<std::string> newer_;  // of the next chunk
 };
 
-class OwnWalk {
+class LocalWalk {
   public:
-    OwnWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
-            std::string after);
+    LocalWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
+              std::string after);
 
     // Null: the end, or the run is over.
     runtime::Task<const ComparedVersion*> peek();

@@ -15,7 +15,7 @@ Difference Difference::of(const VersionComparison& found) {
 }
 
 Difference Difference::missing() {
-    return {.kind = Kind::kMissing, .text = "the remote does not have it", .is_mendable = true};
+    return {.kind = Kind::kMissing, .text = "the remote does not have it", .is_repairable = true};
 }
 
 Difference Difference::owed() {
@@ -26,7 +26,7 @@ Difference Difference::only_there(bool covers) {
     if (!covers || base::planted(base::Bug::kCoverUnseen)) {
         return {.kind = Kind::kOnlyThere, .text = "only the remote has it, under this id"};
     }
-    return {.kind = Kind::kCovers,
+    return {.kind = Kind::kShadows,
             .text =
                 "only the remote has it, and there it hides what is current here. `hamster import` "
                 "fetches it; `verify -uncover` makes the remote serve what this side does"};
@@ -43,7 +43,7 @@ void ComparedPage::add(Difference difference, const std::string& key, const std:
     differences.push_back(std::move(difference));
 }
 
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkParts parts) {
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkContext parts) {
     auto hamster = co_await open_hamster(parts);
     if (!hamster && (hamster.error().code == "InvalidAccessKeyId" ||
                      hamster.error().code == "SignatureDoesNotMatch")) {

@@ -17,13 +17,13 @@
 #include "meta/view/links.h"
 #include "s3client/client.h"
 #include "transfer/context.h"
-#include "transfer/seen_version.h"
+#include "transfer/observed_version.h"
 #include "transfer/throttle.h"
 
 namespace hamster::transfer {
 
 // What a destination needs to know about its link. All pointees must outlive the destination.
-struct LinkParts {
+struct LinkContext {
     const Context* context = nullptr;
     s3client::Client* client = nullptr;
     Throttle* throttle = nullptr;  // null in an admin operation, which sends nothing
@@ -46,7 +46,7 @@ inline constexpr std::string_view kWaitsForOlder = "it waits for an older versio
 
 // One version to be sent, read from the same view as the row that marks it as pending
 // (proto::Owed).
-struct Shipment {
+struct OutgoingVersion {
     std::string key = {};
     proto::Version version = {};
     // The names of the nearest older and newer versions of the key that the link replicates; empty
@@ -60,7 +60,7 @@ struct Shipment {
     std::vector<std::string> above = {};  // likewise
     bool is_current = false;              // as in proto::FromSite
 };
-struct Arrival {
+struct SendResult {
     std::string remote_version = {};  // as in proto::Copy
     std::string refusal = {};    // why this version was refused, for the operator; empty on success
     std::uint64_t receipts = 0;  // as in proto::Link
@@ -74,7 +74,7 @@ struct Difference {
         kDifferent,  // in ETag, size, date, order, metadata, tags or locks
         kOwed,       // it is still pending, or has failed
         kOnlyThere,  // it was deleted here, or written there: no fault
-        kCovers,     // only there, where it hides the version that is current here: a fault
+        kShadows,    // only there, where it hides the version that is current here: a fault
         kKept,       // the remote has a longer lock, or cannot hold something: no fault
         kLeftOut,    // it is missing or differs, and is not to be sent: no fault
         kUnchecked,  // it could not be compared
@@ -88,9 +88,9 @@ struct Difference {
     };
     Kind kind = Kind::kMissing;
     std::string key = {};
-    std::string version = {};  // as clients see it
-    std::string text = {};     // empty: there is no difference
-    bool is_mendable = false;  // whether sending the version again can repair it
+    std::string version = {};    // as clients see it
+    std::string text = {};       // empty: there is no difference
+    bool is_repairable = false;  // whether sending the version again can repair it
 
     // These without key and version.
     static Difference of(const VersionComparison& found);
@@ -116,14 +116,14 @@ class Destination {
     [[nodiscard]] virtual bool is_hamster() const = 0;
     // A fingerprint of the remote bucket. It changes when the bucket was replaced or may have lost
     // data.
-    [[nodiscard]] virtual const std::string& epoch() const = 0;
+    [[nodiscard]] virtual const std::string& fingerprint() const = 0;
     // Whether the remote turned out, when it was opened, to have lost versions without knowing it,
     // as after a rollback.
     [[nodiscard]] virtual bool went_back() const = 0;
     // Idempotent: on success the remote has the version exactly once, with its tags and locks. Send
     // the versions of a key one at a time, oldest first. A Failure concerns the whole link, which
     // then waits and reconnects.
-    virtual runtime::Task<s3client::Outcome<Arrival>> send(Shipment shipment) = 0;
+    virtual runtime::Task<s3client::Outcome<SendResult>> send(OutgoingVersion outgoing) = 0;
     // Compares the next page of both buckets, for a few seconds at most. `after` is the `next` of
     // the previous page.
     virtual runtime::Task<s3client::Outcome<ComparedPage>> compare(std::string after) = 0;
@@ -131,9 +131,9 @@ class Destination {
 
 // Finds out which kind of store the remote is, and checks that its bucket can take versions. A
 // Failure tells the operator what to do. Defined in destination.cc.
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkParts parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkContext parts);
 // The two cases of open_destination(). open_hamster() returns null if the remote is not a Hamster.
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts);
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkParts parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkContext parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkContext parts);
 
 }  // namespace hamster::transfer

@@ -10,7 +10,7 @@
 #include "meta/schema/receipts.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/foreign/replica_wire.h"
-#include "transfer/baton_carrier.h"
+#include "transfer/fencing_token_sender.h"
 #include "transfer/replication/destination.h"
 #include "transfer/replication/hamster_wire.h"
 #include "transfer/replication/local_body.h"
@@ -34,12 +34,12 @@ std::unexpected<Failure> failure_of(std::string message) {
     return std::unexpected(Failure{.message = std::move(message)});
 }
 
-Task<Outcome<proto::ReplicaGreeting>> greet(const LinkParts* parts) {
+Task<Outcome<proto::ReplicaGreeting>> greet(const LinkContext* parts) {
     s3client::Call call{.bucket = parts->remote_bucket};
     // Other stores answer with a listing.
     call.query = {{"max-keys", "1", true}, {s3::ops::kReplicaSubresource, "", false}};
     proto::ReplicaGreeting greeting;
-    CO_TRY(co_await ask_hamster(parts, std::move(call), &greeting));
+    CO_TRY(co_await call_hamster(parts, std::move(call), &greeting));
     if (greeting.epoch().size() != 32) co_return failure_of("its greeting is malformed");
     co_return greeting;
 }
@@ -53,9 +53,9 @@ bool is_signed_by_hamster(const http::Head& head) {
 
 // Called after the handshake has failed. Only a valid response to an ordinary S3 request proves
 // that the remote is no Hamster. A wrong guess would send it versions without their ids.
-Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
+Task<Outcome<>> prove_other_store(const LinkContext* parts, Failure greeted) {
     const bool is_own_refusal = greeted.message.contains(kConsentHint) || is_link_of_site(*parts);
-    if (greeted.status == 0 || greeted.is_passing() || is_own_refusal) {
+    if (greeted.status == 0 || greeted.is_transient() || is_own_refusal) {
         co_return std::unexpected(std::move(greeted));
     }
     s3client::Call call{.bucket = parts->remote_bucket};
@@ -66,7 +66,7 @@ Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
         co_return failure_of("it does not answer as S3 does: is this the address of an S3 API?");
     }
     if (!answer && answer.error().code == "NotImplemented") co_return Outcome<>();
-    if (!answer && (greeted.status / 100 == 2 || answer.error().is_passing())) {
+    if (!answer && (greeted.status / 100 == 2 || answer.error().is_transient())) {
         co_return std::unexpected(answer.error());
     }
     if (greeted.code == "NotImplemented" && answer) {
@@ -80,7 +80,7 @@ Task<Outcome<>> prove_other_store(const LinkParts* parts, Failure greeted) {
     co_return std::unexpected(std::move(greeted));
 }
 
-Outcome<> judge_greeting(const LinkParts& parts, const proto::ReplicaGreeting& greeting) {
+Outcome<> judge_greeting(const LinkContext& parts, const proto::ReplicaGreeting& greeting) {
     if (greeting.cluster_id() == parts.context->cluster.view() &&
         greeting.bucket_id() == parts.bucket.view()) {
         return failure_of("the destination is this very bucket: name another one");
@@ -101,32 +101,34 @@ Outcome<> judge_greeting(const LinkParts& parts, const proto::ReplicaGreeting& g
     return {};
 }
 
-Task<Outcome<proto::BatonAnswer>> offer_baton(const LinkParts* parts, proto::BatonOffer offer) {
+Task<Outcome<proto::BatonAnswer>> offer_fencing_token(const LinkContext* parts,
+                                                      proto::BatonOffer offer) {
     proto::ReplicaQuery query;
     *query.mutable_offer() = std::move(offer);
     proto::ReplicaPage page;
-    CO_TRY(co_await ask_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page));
+    CO_TRY(
+        co_await call_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page));
     if (!page.has_baton()) co_return failure_of("it does not say whether it takes the baton");
     co_return page.baton();
 }
 
 // The fencing token can reveal to the receiver that it was rolled back. That changes its greeting,
 // so the greeting is fetched again.
-Task<Outcome<>> pass_baton(LinkParts* parts, proto::ReplicaGreeting* greeting) {
-    BatonCarrier* const carrier = parts->context->batons;
+Task<Outcome<>> advance_fencing_token(LinkContext* parts, proto::ReplicaGreeting* greeting) {
+    FencingTokenSender* const carrier = parts->context->fencing_tokens;
     if (carrier == nullptr || greeting->baton_user().empty()) co_return Outcome<>();
-    parts->baton =
-        meta::baton_name(meta::kBatonSent, greeting->cluster_id(), greeting->baton_user());
-    BatonReceiver receiver{parts->baton, std::bind_front(offer_baton, parts)};
-    const std::uint64_t before = shown_baton(*parts->context, parts->baton).value();
+    parts->baton = meta::fencing_token_name(meta::kSentFencingToken, greeting->cluster_id(),
+                                            greeting->baton_user());
+    FencingTokenReceiver receiver{parts->baton, std::bind_front(offer_fencing_token, parts)};
+    const std::uint64_t before = shown_fencing_token(*parts->context, parts->baton).value();
     CO_TRY(co_await carrier->pass(std::move(receiver)));
-    if (shown_baton(*parts->context, parts->baton).value() == before) co_return Outcome<>();
+    if (shown_fencing_token(*parts->context, parts->baton).value() == before) co_return Outcome<>();
     CO_TRY_ASSIGN(*greeting, co_await greet(parts));
     co_return judge_greeting(*parts, *greeting);
 }
 
 // Empty while the link cannot keep a count.
-proto::Receipts heard_receipts(const LinkParts& parts) {
+proto::Receipts heard_receipts(const LinkContext& parts) {
     const meta::View view = parts.context->metadata->here();
     const auto link = meta::link_numbered(view, parts.link).value_or(std::nullopt);
     const std::uint32_t level = view.level().value_or(proto::Level()).level();
@@ -146,10 +148,11 @@ bool goes_in_parts(const proto::Version& version) {
 class Delivery {
   public:
     // Both outlive it.
-    Delivery(const LinkParts* parts, const Shipment* shipment, const std::string& epoch)
-        : parts_(parts), shipment_(shipment) {
-        const proto::Version& version = shipment->version;
-        whole_.set_epoch(epoch);
+    Delivery(const LinkContext* parts, const OutgoingVersion* outgoing,
+             const std::string& fingerprint)
+        : parts_(parts), outgoing_(outgoing) {
+        const proto::Version& version = outgoing->version;
+        whole_.set_epoch(fingerprint);
         *whole_.mutable_version() = s3::ops::replica_description(version);
         proto::Foreign& foreign = *whole_.mutable_foreign();
         foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
@@ -158,14 +161,14 @@ class Delivery {
         foreign.set_modified_ms(version.modified_ms());
         foreign.set_etag(whole_.version().etag());
         if (version.has_checksum()) *foreign.mutable_checksum() = version.checksum();
-        foreign.set_older(shipment->older);
-        foreign.mutable_below()->Assign(shipment->below.begin(), shipment->below.end());
-        foreign.set_newer(shipment->newer);
-        foreign.mutable_above()->Assign(shipment->above.begin(), shipment->above.end());
+        foreign.set_older(outgoing->older);
+        foreign.mutable_below()->Assign(outgoing->below.begin(), outgoing->below.end());
+        foreign.set_newer(outgoing->newer);
+        foreign.mutable_above()->Assign(outgoing->above.begin(), outgoing->above.end());
         foreign.set_is_one_piece(goes_in_parts(version) && !version.multipart());
-        foreign.set_as_of(shipment->as_of);
+        foreign.set_as_of(outgoing->as_of);
         if (version.has_changed()) *foreign.mutable_changed() = version.changed();
-        foreign.set_recovered_ms(shipment->recovered_ms);
+        foreign.set_recovered_ms(outgoing->recovered_ms);
     }
 
     void encrypt_as(const proto::Encryption& encryption) {
@@ -174,14 +177,14 @@ class Delivery {
     }
 
     Result<void> address_site() {
-        whole_.mutable_foreign()->mutable_site()->set_is_current(shipment_->is_current);
-        return describe_for_site(*parts_, shipment_->version, &whole_);
+        whole_.mutable_foreign()->mutable_site()->set_is_current(outgoing_->is_current);
+        return describe_for_site(*parts_, outgoing_->version, &whole_);
     }
 
     // Never MISSING.
     Task<Outcome<ReplicaAnswer>> run() {
-        const proto::Version& version = shipment_->version;
-        if (shipment_->may_be_there || goes_in_parts(version) ||
+        const proto::Version& version = outgoing_->version;
+        if (outgoing_->may_be_there || goes_in_parts(version) ||
             version.size() > kSentUnaskedBytes) {
             auto followed = co_await ask(with(ReplicaRequest::FOLLOW));
             if (!followed || followed->result() != ReplicaAnswer::MISSING) co_return followed;
@@ -197,18 +200,18 @@ class Delivery {
     }
 
     // After run() has given `answer`, and the remote has the version.
-    Task<Outcome<Arrival>> confirm(ReplicaAnswer answer) {
+    Task<Outcome<SendResult>> confirm(ReplicaAnswer answer) {
         const bool is_as_sent = answer.result() == ReplicaAnswer::STORED && answer.note().empty();
-        if (is_as_sent || shipment_->version.delete_marker())
-            co_return Arrival{.receipts = receipts_};
-        auto read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
+        if (is_as_sent || outgoing_->version.delete_marker())
+            co_return SendResult{.receipts = receipts_};
+        auto read = co_await read_replica_back(parts_, outgoing_, with(ReplicaRequest::NO_STEP));
         if (read && read->harden_until_ms != 0) {
             whole_.mutable_version()->mutable_retention()->set_until_ms(read->harden_until_ms);
             CO_TRY(co_await ask(with(ReplicaRequest::FOLLOW)));
-            read = co_await read_replica_back(parts_, shipment_, with(ReplicaRequest::NO_STEP));
+            read = co_await read_replica_back(parts_, outgoing_, with(ReplicaRequest::NO_STEP));
         }
         CO_TRY(read);
-        co_return Arrival{.refusal = read->refusal, .receipts = receipts_};
+        co_return SendResult{.refusal = read->refusal, .receipts = receipts_};
     }
 
     // After a failure: why the bytes cannot be read here. Empty: they can.
@@ -222,9 +225,9 @@ class Delivery {
     }
 
     [[nodiscard]] proto::Part told_part(int index) const {
-        const proto::Part& part = shipment_->version.parts(index);
+        const proto::Part& part = outgoing_->version.parts(index);
         proto::Part told;
-        told.set_number(shipment_->version.multipart() ? part.number()
+        told.set_number(outgoing_->version.multipart() ? part.number()
                                                        : static_cast<std::uint32_t>(index) + 1);
         told.set_size(part.size());
         told.set_md5(part.md5());
@@ -236,18 +239,18 @@ class Delivery {
     Task<Outcome<ReplicaAnswer>> ask(ReplicaRequest request, std::uint64_t offset = 0) {
         const objects::ByteRange range{offset, request.part().size()};
         if (range.length > 0 && whole_.version().encryption().kind() == proto::Encryption::CLIENT) {
-            auto sealed = co_await describe_sealed(*parts_, shipment_, range, &unreadable_);
+            auto sealed = co_await describe_sealed(*parts_, outgoing_, range, &unreadable_);
             if (!sealed) co_return failure_of(sealed.error().context);
             *request.mutable_sealed() = std::move(*sealed);
         }
         *request.mutable_receipts() = heard_receipts(*parts_);
         if (!parts_->baton.empty()) {
-            *request.mutable_baton() = shown_baton(*parts_->context, parts_->baton);
+            *request.mutable_baton() = shown_fencing_token(*parts_->context, parts_->baton);
         }
-        s3client::Call call = replica_call(*parts_, shipment_->key, request.SerializeAsString());
+        s3client::Call call = replica_call(*parts_, outgoing_->key, request.SerializeAsString());
         std::unique_ptr<LocalBody> body;
         if (request.part().size() > 0) {
-            body = std::make_unique<LocalBody>(parts_, shipment_, range,
+            body = std::make_unique<LocalBody>(parts_, outgoing_, range,
                                                std::exchange(call.body, std::string()));
             call.source = body.get();
         } else if (parts_->throttle != nullptr) {
@@ -255,7 +258,7 @@ class Delivery {
             if (!leads) co_return failure_of("this node does not lead any more");
         }
         ReplicaAnswer answer;
-        auto asked = co_await ask_hamster(parts_, std::move(call), &answer);
+        auto asked = co_await call_hamster(parts_, std::move(call), &answer);
         if (!asked && body) unreadable_ = body->refusal();
         CO_TRY(asked);
         if (request.receipts().mark() != 0) receipts_ = std::max(receipts_, answer.receipts());
@@ -276,7 +279,7 @@ class Delivery {
         ReplicaRequest complete = with(ReplicaRequest::COMPLETE);
         complete.set_upload(upload.upload());
         std::uint64_t end = 0;
-        for (int index = 0; index < shipment_->version.parts_size(); ++index) {
+        for (int index = 0; index < outgoing_->version.parts_size(); ++index) {
             const proto::Part part = told_part(index);
             end += part.size();
             proto::Part* const listed = complete.add_parts();
@@ -292,7 +295,7 @@ class Delivery {
             *request.mutable_part() = part;
             auto sent = co_await ask(std::move(request), end - part.size());
             if (sent) continue;
-            if (!unreadable_.empty() || !sent.error().is_passing()) {  // its parts take room
+            if (!unreadable_.empty() || !sent.error().is_transient()) {  // its parts take room
                 (void)co_await ask(about_upload(ReplicaRequest::ABORT, upload.upload()));
             }
             co_return sent;
@@ -301,8 +304,8 @@ class Delivery {
         co_return completed;
     }
 
-    const LinkParts* parts_;
-    const Shipment* shipment_;
+    const LinkContext* parts_;
+    const OutgoingVersion* outgoing_;
     ReplicaRequest whole_;
     std::string unreadable_;
     std::uint64_t receipts_ = 0;
@@ -310,29 +313,29 @@ class Delivery {
 
 // Those that may be about one version, and not about the link.
 bool may_be_of_version(const Failure& failure) {
-    return failure.status / 100 == 4 && !failure.is_passing() && !failure.code.empty() &&
+    return failure.status / 100 == 4 && !failure.is_transient() && !failure.code.empty() &&
            failure.code != "QuotaExceeded" && failure.code != "IncompleteBody" &&
            failure.code != "NoSuchUpload" && failure.code != "PreconditionFailed";
 }
 
 class HamsterDestination final : public Destination {
   public:
-    HamsterDestination(LinkParts parts, std::string epoch, bool went_back)
-        : parts_(std::move(parts)), epoch_(std::move(epoch)), went_back_(went_back) {}
+    HamsterDestination(LinkContext parts, std::string fingerprint, bool went_back)
+        : parts_(std::move(parts)), fingerprint_(std::move(fingerprint)), went_back_(went_back) {}
 
     [[nodiscard]] bool is_hamster() const override { return true; }
-    [[nodiscard]] const std::string& epoch() const override { return epoch_; }
+    [[nodiscard]] const std::string& fingerprint() const override { return fingerprint_; }
     [[nodiscard]] bool went_back() const override { return went_back_; }
 
-    Task<Outcome<Arrival>> send(Shipment shipment) override {
-        const proto::Version& version = shipment.version;
+    Task<Outcome<SendResult>> send(OutgoingVersion outgoing) override {
+        const proto::Version& version = outgoing.version;
         const bool is_to_site = is_link_of_site(parts_);
         if (version.encryption().kind() == proto::Encryption::CLIENT && !is_to_site) {
-            co_return Arrival{.refusal =
-                                  "it is encrypted with a client's key (SSE-C), which "
-                                  "Hamster does not have"};
+            co_return SendResult{.refusal =
+                                     "it is encrypted with a client's key (SSE-C), which "
+                                     "Hamster does not have"};
         }
-        Delivery delivery(&parts_, &shipment, epoch_);
+        Delivery delivery(&parts_, &outgoing, fingerprint_);
         const auto encryption = s3::ops::encryption_of(parts_.context->metadata->here(), version);
         if (!encryption) co_return failure_of("the metadata of a version cannot be read");
         delivery.encrypt_as(*encryption);
@@ -342,7 +345,7 @@ class HamsterDestination final : public Destination {
 
         const auto sent = co_await delivery.run();
         if (!sent && !delivery.unreadable().empty()) {
-            co_return Arrival{.refusal = delivery.unreadable()};
+            co_return SendResult{.refusal = delivery.unreadable()};
         }
         if (!sent) {
             auto blamed = co_await blame(sent.error());
@@ -358,37 +361,39 @@ class HamsterDestination final : public Destination {
             }
             case ReplicaAnswer::DIFFERS:
                 // Not under another id: it would come back from there as a second version.
-                co_return Arrival{.refusal = "another version has its id there: delete that one"};
+                co_return SendResult{.refusal =
+                                         "another version has its id there: delete that one"};
             default:
                 co_return failure_of("it does not say that it has the version");
         }
     }
 
     Task<Outcome<ComparedPage>> compare(std::string after) override {
-        return without_races(&parts_, compare_with_hamster(&parts_, epoch_, std::move(after)));
+        return without_races(&parts_,
+                             compare_with_hamster(&parts_, fingerprint_, std::move(after)));
     }
 
   private:
     // Attributes a failure to the version only if a new handshake shows that the link itself works.
-    Task<Outcome<Arrival>> blame(Failure failure) {
+    Task<Outcome<SendResult>> blame(Failure failure) {
         if (failure.code == "PreconditionFailed" && !parts_.baton.empty()) {
-            parts_.context->batons->doubt(parts_.baton);
+            parts_.context->fencing_tokens->doubt(parts_.baton);
         }
         if (!may_be_of_version(failure)) co_return std::unexpected(std::move(failure));
         CO_TRY_ASSIGN(const proto::ReplicaGreeting& greeting, co_await greet(&parts_));
-        if (greeting.epoch() != epoch_) co_return std::unexpected(std::move(failure));
-        co_return Arrival{.refusal = failure.text()};
+        if (greeting.epoch() != fingerprint_) co_return std::unexpected(std::move(failure));
+        co_return SendResult{.refusal = failure.text()};
     }
 
-    const LinkParts parts_;
-    const std::string epoch_;
+    const LinkContext parts_;
+    const std::string fingerprint_;
     const bool went_back_;
 };
 
 }  // namespace
 }  // namespace to_hamster
 
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkParts parts) {
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkContext parts) {
     // Before the greeting, because more can arrive meanwhile.
     const proto::Receipts heard = to_hamster::heard_receipts(parts);
     auto greeting = co_await to_hamster::greet(&parts);
@@ -397,7 +402,7 @@ runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(Link
         co_return std::unique_ptr<Destination>();
     }
     CO_TRY(to_hamster::judge_greeting(parts, *greeting));
-    CO_TRY(co_await to_hamster::pass_baton(&parts, &*greeting));
+    CO_TRY(co_await to_hamster::advance_fencing_token(&parts, &*greeting));
     const bool went_back = meta::receipts_of(greeting->receipts(), heard.mark()) < heard.count();
     co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch(),
                                                                went_back);

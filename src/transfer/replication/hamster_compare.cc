@@ -33,12 +33,12 @@ struct Expected {
 class Comparison {
   public:
     // `parts` outlives it.
-    Comparison(const LinkParts* parts, meta::View view, LinkTerms terms, std::string epoch,
+    Comparison(const LinkContext* parts, meta::View view, LinkRules terms, std::string fingerprint,
                proto::ReplicaCursor cursor)
         : parts_(parts),
           view_(std::move(view)),
           terms_(std::move(terms)),
-          epoch_(std::move(epoch)),
+          fingerprint_(std::move(fingerprint)),
           cursor_(std::move(cursor)),
           limit_(std::clamp<std::size_t>(parts->context->options.page_size, 1,
                                          s3::ops::kMaxReplicaEntries)) {}
@@ -98,8 +98,8 @@ class Comparison {
 
   private:
     Task<Outcome<>> ask(proto::ReplicaQuery query, proto::ReplicaPage* answer) {
-        query.set_epoch(epoch_);
-        return ask_hamster(parts_, replica_call(*parts_, "", query.SerializeAsString()), answer);
+        query.set_epoch(fingerprint_);
+        return call_hamster(parts_, replica_call(*parts_, "", query.SerializeAsString()), answer);
     }
 
     [[nodiscard]] bool was_sent(const proto::Version& version) const {
@@ -170,7 +170,7 @@ class Comparison {
         for (meta::VersionEntry& entry : listed.entries) {
             if (std::exchange(key, entry.key) != entry.key) newer = {};
             if (!terms_.expects(key, entry.version)) continue;
-            TRY(terms_.show_protection(view_, &entry.version));
+            TRY(terms_.set_effective_protection(view_, &entry.version));
             expected.push_back({key, std::move(entry.version), newer});
             newer = {newer.count + 1, expected.back().version.modified_ms()};
         }
@@ -181,12 +181,12 @@ class Comparison {
 
     Outcome<bool> is_owed(const Expected& entry) {
         if (owed_key_ != entry.key) {
-            TRY_ASSIGN(owed_,
-                       outcome_here(meta::owed_of_key(view_, parts_->link, entry.key, kOwedRead)));
+            TRY_ASSIGN(owed_, outcome_here(
+                                  meta::pending_of_key(view_, parts_->link, entry.key, kOwedRead)));
             owed_key_ = entry.key;
         }
         const std::string& place = meta::place_of(entry.version);
-        return std::ranges::find(owed_, place, &meta::OwedEntry::place) != owed_.end() ||
+        return std::ranges::find(owed_, place, &meta::PendingEntry::place) != owed_.end() ||
                (owed_.size() == kOwedRead && place > owed_.back().place);
     }
 
@@ -258,7 +258,7 @@ class Comparison {
         if (there->bytes() == Entry::LOST) {
             return {.kind = Kind::kLostThere,
                     .text = "its bytes are lost there. `verify -mend` puts them back",
-                    .is_mendable = found.different.empty()};
+                    .is_repairable = found.different.empty()};
         }
         if (there->bytes() == Entry::UNAVAILABLE) {
             return {.kind = Kind::kUnchecked,
@@ -276,24 +276,24 @@ class Comparison {
         return found.different.empty() ? held : terms_.explain(found);
     }
 
-    const LinkParts* parts_;
+    const LinkContext* parts_;
     const meta::View view_;
-    const LinkTerms terms_;
-    const std::string epoch_;
+    const LinkRules terms_;
+    const std::string fingerprint_;
     const proto::ReplicaCursor cursor_;
     const std::size_t limit_;
     proto::ReplicaPage found_;  // by name
     proto::ReplicaCursor next_;
     ComparedPage page_;
     std::string owed_key_;
-    std::vector<meta::OwedEntry> owed_;
+    std::vector<meta::PendingEntry> owed_;
 };
 
 }  // namespace
 }  // namespace hamster_comparison
 
-runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkParts* parts,
-                                                                    std::string epoch,
+runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkContext* parts,
+                                                                    std::string fingerprint,
                                                                     std::string after) {
     proto::ReplicaCursor cursor;
     const auto bytes = base::hex_decode(after);
@@ -303,21 +303,21 @@ runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkPa
     }
     auto viewed = co_await parts->context->metadata->view();
     CO_TRY_ASSIGN(meta::View view, outcome_here(std::move(viewed)));
-    CO_TRY_ASSIGN(LinkTerms terms, LinkTerms::read(view, *parts, LinkTerms::For::kComparing));
+    CO_TRY_ASSIGN(LinkRules terms, LinkRules::read(view, *parts, LinkRules::For::kComparing));
     hamster_comparison::Comparison comparison(parts, std::move(view), std::move(terms),
-                                              std::move(epoch), cursor);
+                                              std::move(fingerprint), cursor);
     auto pass = cursor.is_there() ? comparison.from_there() : comparison.from_here();
     auto page = co_await std::move(pass);
     co_return page;
 }
 
-VersionComparison compare_with_replica(const LinkTerms& terms, const proto::Version& here,
+VersionComparison compare_with_replica(const LinkRules& terms, const proto::Version& here,
                                        const proto::ReplicaPage::Entry& there) {
-    SeenVersion original = seen_in_full(here);
-    SeenVersion copy = seen_in_full(there.version());
+    ObservedVersion original = observed_in_full(here);
+    ObservedVersion copy = observed_in_full(there.version());
     if (there.bytes() != proto::ReplicaPage::Entry::NOT_TOLD) {
-        see_protection(here, &original);
-        see_protection(there.version(), &copy);
+        add_protection(here, &original);
+        add_protection(there.version(), &copy);
     }
     return terms.compare(std::move(original), std::move(copy));
 }

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "meta/schema/origin.h"
-#include "s3/ops/foreign/intake.h"
-#include "s3/testing/front_door.h"
+#include "s3/ops/foreign/foreign_version_writer.h"
+#include "s3/testing/s3_fixture.h"
 #include "transfer/replication/hamster_wire.h"
 #include "transfer/replication/other_store.h"
 
@@ -14,7 +14,7 @@ namespace {
 using runtime::Task;
 using s3::ErrorCode;
 using s3::ops::ForeignVersion;
-using s3::ops::Taken;
+using s3::ops::ForeignWriteResult;
 using ::testing::HasSubstr;
 
 class TextSource final : public objects::BodySource {
@@ -34,12 +34,12 @@ class TextSource final : public objects::BodySource {
 class TwoBuckets : public ::testing::Test {
   protected:
     void SetUp() override {
-        door.stack.world = &machine.boot();
-        ASSERT_TRUE(wait(door.open()));
-        own.emplace(door.stack.context());
-        context = {.world = door.stack.world,
-                   .metadata = door.stack.group.get(),
-                   .objects = door.stack.objects.get()};
+        fixture.stack.world = &machine.boot();
+        ASSERT_TRUE(wait(fixture.open()));
+        own.emplace(fixture.stack.context());
+        context = {.world = fixture.stack.world,
+                   .metadata = fixture.stack.group.get(),
+                   .objects = fixture.stack.objects.get()};
         context.cluster.raw.fill(std::byte{'c'});
         context.options.page_size = 2;
         client = client_with("alice-secret");
@@ -48,11 +48,11 @@ class TwoBuckets : public ::testing::Test {
     }
     void TearDown() override {
         EXPECT_TRUE(wait(end()));
-        machine.crash([this] { door.stack.forget(); });
+        machine.crash([this] { fixture.stack.forget(); });
     }
     Task<bool> end() {
         client.reset();
-        co_await door.close();
+        co_await fixture.close();
         co_return true;
     }
 
@@ -70,7 +70,8 @@ class TwoBuckets : public ::testing::Test {
     std::unique_ptr<s3client::Client> client_with(const std::string& secret) const {
         const s3client::Store store{.origin = {false, "127.0.0.1", 9000},
                                     .identity = {"ALICE", secret, "us-east-1"}};
-        return std::make_unique<s3client::Client>(door.stack.world, store, http::ClientOptions{});
+        return std::make_unique<s3client::Client>(fixture.stack.world, store,
+                                                  http::ClientOptions{});
     }
     std::string ask(s3client::Call call) {
         const auto answer = wait(client->ask(std::move(call)));
@@ -78,11 +79,11 @@ class TwoBuckets : public ::testing::Test {
         return answer ? answer->body : "";
     }
     void commit(proto::Command command) {
-        const auto answer = wait(door.stack.group->propose(std::move(command)));
+        const auto answer = wait(fixture.stack.group->propose(std::move(command)));
         ASSERT_TRUE(answer);
         EXPECT_EQ(answer->status(), proto::Answer::OK) << answer->detail();
     }
-    [[nodiscard]] meta::View view() const { return door.stack.group->here(); }
+    [[nodiscard]] meta::View view() const { return fixture.stack.group->here(); }
     [[nodiscard]] base::BucketId id_of(const std::string& name) const {
         const proto::Bucket bucket = view().bucket(name).value().value_or(proto::Bucket());
         return base::BucketId::from_bytes(bucket.bucket_id()).value_or(base::BucketId{});
@@ -143,7 +144,7 @@ class TwoBuckets : public ::testing::Test {
         return all;
     }
 
-    s3::ops::Intake intake() {
+    s3::ops::ForeignVersionWriter intake() {
         proto::Caller caller;
         caller.set_cause(proto::CAUSE_IMPORT);
         return {own ? &*own : nullptr, "src", id_of("src"), caller};
@@ -157,7 +158,7 @@ class TwoBuckets : public ::testing::Test {
         return version;
     }
     void import_in_two_parts() {
-        s3::ops::Intake in = intake();
+        s3::ops::ForeignVersionWriter in = intake();
         const std::string upload = wait(in.begin(foreign(6))).value().id;
         TextSource first("abc");
         TextSource second("def");
@@ -166,14 +167,15 @@ class TwoBuckets : public ::testing::Test {
         EXPECT_EQ(again.id, upload);
         EXPECT_EQ(again.parts.size(), 1U);
         const auto two = wait(in.put_part("imported", upload, 5, {&second, 3})).value();
-        for (const auto result : {Taken::Result::kStored, Taken::Result::kUnchanged}) {
+        for (const auto result :
+             {ForeignWriteResult::Result::kStored, ForeignWriteResult::Result::kUnchanged}) {
             EXPECT_EQ(wait(in.complete(foreign(6), upload, {one, two})).value().result, result);
         }
     }
 
     runtime::sim::Simulator sim{1};
     runtime::sim::Machine& machine = sim.machine("node");
-    s3::ops::testing::Door door;
+    s3::ops::testing::S3Fixture fixture;
     std::optional<s3::Context> own;
     Context context;
     std::unique_ptr<s3client::Client> client;
@@ -227,7 +229,7 @@ TEST_F(TwoBuckets, VersionsArriveOnceWithTheirIdsDatesAndOrder) {
     const ComparedPage compared = compare_all(*destination);
     EXPECT_EQ(compared.equal, 5U);
     ASSERT_EQ(compared.differences.size(), 1U);
-    EXPECT_EQ(compared.differences[0].kind, Difference::Kind::kCovers);
+    EXPECT_EQ(compared.differences[0].kind, Difference::Kind::kShadows);
 }
 
 TEST_F(TwoBuckets, ASecondNullVersionIsRefused) {
@@ -236,7 +238,8 @@ TEST_F(TwoBuckets, ASecondNullVersionIsRefused) {
     for (const bool is_first : {true, false}) {
         ask({.method = "PUT", .bucket = "src", .key = "k", .body = is_first ? "one" : "two"});
         const proto::Version version = versions_of("src").at(0).version;
-        const Arrival arrival = wait(destination->send({.key = "k", .version = version})).value();
+        const SendResult arrival =
+            wait(destination->send({.key = "k", .version = version})).value();
         EXPECT_EQ(arrival.refusal.contains("another version has its id"), !is_first);
     }
     EXPECT_EQ(versions_of("dst").size(), 1U);
@@ -249,7 +252,8 @@ TEST_F(TwoBuckets, ANullVersionThatLostItsMillisecondsIsTheSame) {
     proto::Version version = versions_of("src").at(0).version;
     for (const std::uint64_t date_ms : {5678U, 5000U, 6000U}) {
         version.set_modified_ms(date_ms);
-        const Arrival arrival = wait(destination->send({.key = "k", .version = version})).value();
+        const SendResult arrival =
+            wait(destination->send({.key = "k", .version = version})).value();
         EXPECT_EQ(arrival.refusal.empty(), date_ms < 6000);
     }
     EXPECT_EQ(versions_of("dst").size(), 1U);
@@ -259,7 +263,7 @@ TEST_F(TwoBuckets, AReplicaShowsMillisecondsIfItsSourceDoes) {
     keep_versions("src");
     ForeignVersion version = foreign(0);
     version.foreign.mutable_origin()->set_shows_ms(true);
-    s3::ops::Intake in = intake();
+    s3::ops::ForeignVersionWriter in = intake();
     ASSERT_TRUE(wait(in.put(version, {})));
     ask({.method = "PUT", .bucket = "src", .key = "own", .body = "x"});
     accept("dst");
@@ -288,7 +292,7 @@ TEST_F(TwoBuckets, AComparisonNamesWhatDiffers) {
 }
 
 TEST_F(TwoBuckets, IntakeStoresNothingInALaterBucketOfItsName) {
-    s3::ops::Intake in = intake();
+    s3::ops::ForeignVersionWriter in = intake();
     ask({.method = "DELETE", .bucket = "src"});
     ask({.method = "PUT", .bucket = "src"});
     keep_versions("src");
@@ -300,7 +304,7 @@ TEST_F(TwoBuckets, IntakeStoresNothingInALaterBucketOfItsName) {
 
 TEST_F(TwoBuckets, IntakeStoresNothingThatIsNotAsItSays) {
     keep_versions("src");
-    s3::ops::Intake in = intake();
+    s3::ops::ForeignVersionWriter in = intake();
     const std::string md5 = crypto::md5(base::as_bytes(std::string_view("abc")));
     const auto code_of = [&](const ForeignVersion& version, const std::string& text) {
         TextSource source(text);
@@ -337,7 +341,7 @@ TEST_F(TwoBuckets, AKeyWithTooManyVersionsIsAFaultOnlyUnderARule) {
     for (std::size_t i = 0; i <= other_store::kMostVersionsOfKey; ++i) commit(marker);
     add_link();
     const auto found_between = [this](const char* here, const char* there) {
-        const LinkParts parts{&context, client.get(), nullptr, link, id_of(here), there};
+        const LinkContext parts{&context, client.get(), nullptr, link, id_of(here), there};
         const ComparedPage page = wait(other_store::compare_page(&parts, "")).value();
         EXPECT_EQ(page.differences.size(), 1U);
         return page.differences.at(0).kind;

@@ -7,7 +7,7 @@
 namespace hamster::transfer {
 
 // A POST, because no other store would make an object of it.
-s3client::Call replica_call(const LinkParts& parts, std::string key, const std::string& message) {
+s3client::Call replica_call(const LinkContext& parts, std::string key, const std::string& message) {
     s3client::Call call{.method = "POST", .bucket = parts.remote_bucket, .key = std::move(key)};
     call.query.push_back({s3::ops::kReplicaSubresource, "", false});
     call.headers.push_back({"content-type", s3::ops::kReplicaContentType});
@@ -16,8 +16,8 @@ s3client::Call replica_call(const LinkParts& parts, std::string key, const std::
     return call;
 }
 
-runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client::Call call,
-                                               google::protobuf::MessageLite* answer) {
+runtime::Task<s3client::Outcome<>> call_hamster(const LinkContext* parts, s3client::Call call,
+                                                google::protobuf::MessageLite* answer) {
     CO_TRY_ASSIGN(const http::Answer& got, co_await parts->client->ask(std::move(call)));
     if (got.head.find("content-type") == s3::ops::kReplicaContentType &&
         answer->ParseFromString(got.body)) {

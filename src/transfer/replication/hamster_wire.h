@@ -8,33 +8,34 @@
 
 #include "proto/replica.pb.h"
 #include "transfer/replication/destination.h"
-#include "transfer/replication/link_terms.h"
+#include "transfer/replication/link_rules.h"
 
 namespace hamster::transfer {
 
 // Builds a request whose body is the framed `message`. With an empty `key` it addresses the bucket.
-s3client::Call replica_call(const LinkParts& parts, std::string key, const std::string& message);
+s3client::Call replica_call(const LinkContext& parts, std::string key, const std::string& message);
 // Sends the request and parses the response. A response that is not of this protocol is a Failure.
-runtime::Task<s3client::Outcome<>> ask_hamster(const LinkParts* parts, s3client::Call call,
-                                               google::protobuf::MessageLite* answer);
+runtime::Task<s3client::Outcome<>> call_hamster(const LinkContext* parts, s3client::Call call,
+                                                google::protobuf::MessageLite* answer);
 
 // As Destination::compare(). hamster_compare.cc
-runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkParts* parts,
-                                                                    std::string epoch,
+runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkContext* parts,
+                                                                    std::string fingerprint,
                                                                     std::string after);
 
-// `here` must have gone through LinkTerms::show_protection(). Defined in hamster_compare.cc.
-VersionComparison compare_with_replica(const LinkTerms& terms, const proto::Version& here,
+// `here` must have gone through LinkRules::set_effective_protection(). Defined in
+// hamster_compare.cc.
+VersionComparison compare_with_replica(const LinkRules& terms, const proto::Version& here,
                                        const proto::ReplicaPage::Entry& there);
 
 struct ReadBack {
     std::string refusal = {};           // as in Arrival
-    std::uint64_t harden_until_ms = 0;  // see LinkTerms::hardens(); 0: no
+    std::uint64_t harden_until_ms = 0;  // see LinkRules::hardens(); 0: no
 };
 // Verifies a version that the remote says it has, and sends again any bytes that are lost there.
 // Both pointers must outlive the call. Defined in hamster_read_back.cc.
-runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkParts* parts,
-                                                             const Shipment* shipment,
+runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkContext* parts,
+                                                             const OutgoingVersion* outgoing,
                                                              proto::ReplicaRequest whole);
 
 }  // namespace hamster::transfer

@@ -13,7 +13,7 @@ namespace hamster::transfer {
 
 using runtime::Task;
 
-LinkConnection::LinkConnection(LinkParts parts, proto::Remote remote, Open open)
+LinkConnection::LinkConnection(LinkContext parts, proto::Remote remote, Open open)
     : context_(parts.context),
       parts_(std::move(parts)),
       remote_(std::move(remote)),
@@ -74,14 +74,14 @@ Task<LinkConnection::Opened> LinkConnection::open() {
     auto opening = open_ ? open_(parts_) : open_destination(parts_);
     Opened opened = co_await std::move(opening);
     if (!opened) co_return opened;
-    const auto noted = co_await note_epoch((*opened)->epoch(), (*opened)->went_back());
+    const auto noted = co_await store_fingerprint((*opened)->fingerprint(), (*opened)->went_back());
     if (!noted) co_return std::unexpected(s3client::Failure{.message = noted.error().context});
     co_return opened;
 }
 
 // Stores the fingerprint of the remote bucket. That must precede any send, or a version could count
 // as copied to a bucket of which there is no record.
-Task<Result<void>> LinkConnection::note_epoch(std::string of_destination, bool went_back) {
+Task<Result<void>> LinkConnection::store_fingerprint(std::string of_destination, bool went_back) {
     const auto view = co_await context_->metadata->view();
     if (!view) co_return std::unexpected(view.error());
     CO_TRY_ASSIGN(const proto::Recoveries recoveries, view->recoveries());
@@ -90,11 +90,12 @@ Task<Result<void>> LinkConnection::note_epoch(std::string of_destination, bool w
     if (state_ == State::kConnecting) note_tried(link->tickets());
     const std::string all =
         fmt::format("{}\n{}\n{}", remote_.url(), recoveries.all_size(), of_destination);
-    const std::string epoch = base::hex_encode(base::as_bytes(crypto::sha256(base::as_bytes(all))));
-    if (epoch == link->epoch() && !went_back) co_return Result<void>{};
+    const std::string fingerprint =
+        base::hex_encode(base::as_bytes(crypto::sha256(base::as_bytes(all))));
+    if (fingerprint == link->epoch() && !went_back) co_return Result<void>{};
     proto::Command command;
     command.mutable_settle_copies()->set_link(parts_.link);
-    command.mutable_settle_copies()->set_epoch(epoch);
+    command.mutable_settle_copies()->set_epoch(fingerprint);
     command.mutable_settle_copies()->set_went_back(went_back);
     const auto answer = co_await context_->metadata->propose(std::move(command));
     if (!answer) co_return std::unexpected(answer.error());

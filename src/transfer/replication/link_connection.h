@@ -25,10 +25,10 @@ class LinkConnection {
         kChecking,  // still sending, while it checks the remote again. If a send fails: kConnecting
     };
     using Opened = s3client::Outcome<std::unique_ptr<Destination>>;
-    using Open = std::function<runtime::Task<Opened>(LinkParts)>;
+    using Open = std::function<runtime::Task<Opened>(LinkContext)>;
 
     // Without `open` it makes a client, and calls open_destination().
-    LinkConnection(LinkParts parts, proto::Remote remote, Open open);
+    LinkConnection(LinkContext parts, proto::Remote remote, Open open);
 
     [[nodiscard]] State state() const { return state_; }
     [[nodiscard]] runtime::Time due_at() const { return due_at_; }
@@ -55,10 +55,10 @@ class LinkConnection {
 
   private:
     runtime::Task<Opened> open();
-    runtime::Task<Result<void>> note_epoch(std::string of_destination, bool went_back);
+    runtime::Task<Result<void>> store_fingerprint(std::string of_destination, bool went_back);
 
     const Context* context_;
-    LinkParts parts_;
+    LinkContext parts_;
     proto::Remote remote_;
     Open open_;
     std::unique_ptr<s3client::Client> client_;

@@ -20,8 +20,8 @@ bool waits_for_sweep(const proto::Link& link, RemoteOrder order, const std::stri
 LinkQueue::Keys LinkQueue::take(const meta::View& view, const proto::Link& link,
                                 RemoteOrder order) {
     Keys keys;
-    take_lane(view, link, order, meta::Lane::kWaiting, &keys);
-    take_lane(view, link, order, meta::Lane::kFailed, &keys);
+    take_lane(view, link, order, meta::QueueKind::kWaiting, &keys);
+    take_lane(view, link, order, meta::QueueKind::kFailed, &keys);
     return keys;
 }
 
@@ -34,7 +34,7 @@ LinkQueue::Keys LinkQueue::take_due(const meta::View& view, const proto::Link& l
         pass_ = Pass::kHasSkipped;  // costs little, and no row is overlooked for good
     }
     Keys keys;
-    const bool is_at_end = take_lane(view, link, order, meta::Lane::kWaiting, &keys);
+    const bool is_at_end = take_lane(view, link, order, meta::QueueKind::kWaiting, &keys);
     if (link.owed() <= link.failed()) {
         pass_ = Pass::kWithoutGaps;
         repeats_ = 0;
@@ -42,9 +42,9 @@ LinkQueue::Keys LinkQueue::take_due(const meta::View& view, const proto::Link& l
         pass_ = Pass::kWithoutGaps;
         taken_.waiting = 0;
         repeat_at_ = now + options_->retry.after(++repeats_, random_);
-        take_lane(view, link, order, meta::Lane::kWaiting, &keys);
+        take_lane(view, link, order, meta::QueueKind::kWaiting, &keys);
     }
-    take_lane(view, link, order, meta::Lane::kFailed, &keys);
+    take_lane(view, link, order, meta::QueueKind::kFailed, &keys);
     return keys;
 }
 
@@ -72,10 +72,10 @@ runtime::Time LinkQueue::retry_at() const {
 }
 
 bool LinkQueue::take_lane(const meta::View& view, const proto::Link& link, RemoteOrder order,
-                          meta::Lane lane, Keys* out) {
+                          meta::QueueKind lane, Keys* out) {
     // Keys that are taken, for each that is being sent: the others wait for their settlement.
     constexpr std::size_t kKeysOfSendingPlace = 4;
-    const bool retries = lane == meta::Lane::kFailed;
+    const bool retries = lane == meta::QueueKind::kFailed;
     std::uint64_t& taken = retries ? taken_.failed : taken_.waiting;
     const std::size_t parallel = options_->parallel;
     // Those that have failed leave room for the others.
@@ -85,9 +85,9 @@ bool LinkQueue::take_lane(const meta::View& view, const proto::Link& link, Remot
     for (std::size_t read = 0; keys_.size() < most && read < options_->page_size;) {
         if (retries && taken >= retries_to_) return true;
         const std::size_t room = most - keys_.size();
-        const auto entries = meta::owed_in_turn(view, link, lane, taken, room);
+        const auto entries = meta::pending_in_queue_order(view, link, lane, taken, room);
         if (!entries) return false;
-        for (const meta::OwedEntry& entry : *entries) {
+        for (const meta::PendingEntry& entry : *entries) {
             if (retries && entry.owed.ticket() > retries_to_) {
                 taken = retries_to_;
                 return true;

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "transfer/replication/shipments.h"
+#include "transfer/replication/outgoing_versions.h"
 
 namespace hamster::transfer {
 
@@ -51,7 +51,7 @@ class LinkQueue {
     void rewind();
 
     [[nodiscard]] bool has_keys() const { return !keys_.empty(); }
-    [[nodiscard]] TurnsTaken taken() const { return taken_; }
+    [[nodiscard]] TicketsTaken taken() const { return taken_; }
     // When take_due() has work in the failed lane.
     [[nodiscard]] runtime::Time retry_at() const;
 
@@ -61,12 +61,12 @@ class LinkQueue {
 
     // True: the pass has come to the end.
     bool take_lane(const meta::View& view, const proto::Link& link, RemoteOrder order,
-                   meta::Lane lane, Keys* out);
+                   meta::QueueKind lane, Keys* out);
 
     const Options* options_;
     runtime::Random* random_;
     std::map<std::string, KeyState> keys_;  // that are taken
-    TurnsTaken taken_;
+    TicketsTaken taken_;
     // The waiting lane.
     Pass pass_ = Pass::kWithoutGaps;
     std::uint32_t repeats_ = 0;  // since the lane was last empty

@@ -21,7 +21,7 @@ bool has_caught_up(const proto::Link& link) {
     return link.owed() <= link.failed() && link.sweep() == proto::Link::NO_SWEEP;
 }
 
-proto::SettleCopies::Item settlement_of(const meta::OwedEntry& entry) {
+proto::SettleCopies::Item settlement_of(const meta::PendingEntry& entry) {
     proto::SettleCopies::Item item;
     item.set_key(entry.key);
     item.set_place(entry.place);
@@ -33,7 +33,7 @@ proto::SettleCopies::Item settlement_of(const meta::OwedEntry& entry) {
 }  // namespace
 
 LinkSender::LinkSender(const Context* context, jobs::Job* job, const proto::Link& link,
-                       proto::Remote remote, jobs::Pace* pace, LinkConnection::Open open)
+                       proto::Remote remote, jobs::RateLimiter* pace, LinkConnection::Open open)
     : context_(context),
       job_(job),
       link_(link.number()),
@@ -47,7 +47,7 @@ LinkSender::LinkSender(const Context* context, jobs::Job* job, const proto::Link
            .job = job},
           std::move(remote), std::move(open)),
       queue_(&context->options, &context->world->random),
-      settlement_(context, job, link_),
+      result_writer_(context, job, link_),
       sending_(context->options.parallel),
       error_(link.error()),
       copied_before_(link.copied()) {
@@ -59,7 +59,7 @@ runtime::Task<void> LinkSender::stop() {
     connection_.abort();
     co_await sweep_.close();
     co_await tasks_.close();
-    co_await settlement_.stop();
+    co_await result_writer_.stop();
 }
 
 std::optional<proto::Link> LinkSender::link_in(const meta::View& view) const {
@@ -77,8 +77,8 @@ jobs::Next LinkSender::step(const meta::View& view, const proto::Link& link) {
         start_keys(queue_.take_due(view, link, order_at(*destination), context_->now()));
     }
     // What an earlier sender has noted can be applied after this one began.
-    if (link.error().empty() != error_.empty() && settlement_.is_idle() && job_->goes_on()) {
-        settlement_.set_error(error_);
+    if (link.error().empty() != error_.empty() && result_writer_.is_idle() && job_->goes_on()) {
+        result_writer_.set_error(error_);
     }
     return report(link).after(rest(link));
 }
@@ -91,7 +91,7 @@ jobs::Next LinkSender::report(const proto::Link& link) {
     job_->report({.done = done, .total = knows_all ? done + link.owed() : 0, .unit = "versions"});
     // One version can take days, and so can a sweep that finds nothing.
     const std::uint64_t work =
-        throttle_.bytes_passed() + pages_swept_ + settlement_.items_settled();
+        throttle_.bytes_passed() + pages_swept_ + result_writer_.items_settled();
     const bool has_worked = std::exchange(work_reported_, work) != work;
     if (!error_.empty()) {  // the bytes of an attempt say nothing until it has ended
         if (job_->status().failures == 0) job_->note_error(error_);
@@ -132,7 +132,7 @@ void LinkSender::set_error(std::string error) {
         job_->note_error(error);
     }
     error_ = std::move(error);
-    settlement_.set_error(error_);
+    result_writer_.set_error(error_);
 }
 
 runtime::Task<void> LinkSender::sweep() {
@@ -195,7 +195,7 @@ runtime::Task<void> LinkSender::send_key(std::string key) {
         sending_.release(1);
         if (!item) continue;
         task.last = *item;
-        co_await settlement_.settle(std::move(*item));
+        co_await result_writer_.settle(std::move(*item));
     }
     if (task.state == KeyTask::State::kFinished) {
         queue_.finish(task.key);
@@ -215,15 +215,15 @@ runtime::Task<std::optional<LinkSender::Item>> LinkSender::send_next(KeyTask* ta
     if (queue_.has_new_turn(task->key)) task->from.clear();
     queue_.note_read(task->key);
     Item item;
-    std::optional<Shipment> shipment;
+    std::optional<OutgoingVersion> outgoing;
     {  // no view is held while a body travels
         const auto view = co_await context_->metadata->view();
         if (!view || !job_->goes_on()) co_return skip();
         const auto link = link_in(*view);
         if (!link || waits_for_sweep(*link, order_at(*destination), task->key)) co_return skip();
-        const auto next = next_owed(*view, link_, task->key, task->from, queue_.taken());
+        const auto next = next_pending(*view, link_, task->key, task->from, queue_.taken());
         if (!next) co_return skip();
-        const std::optional<meta::OwedEntry>& entry = next->entry;
+        const std::optional<meta::PendingEntry>& entry = next->entry;
         if (!entry) {
             task->from = next->goes_on;
             if (task->from.empty() && !queue_.has_new_turn(task->key)) {
@@ -237,27 +237,28 @@ runtime::Task<std::optional<LinkSender::Item>> LinkSender::send_next(KeyTask* ta
             connection_.note_tried(item.ticket());  // its settlement has changed nothing
             co_return skip();
         }
-        auto read = shipment_for(*view, *link, *entry, connection_.tried_to(), context_->cluster);
+        auto read =
+            outgoing_version_for(*view, *link, *entry, connection_.tried_to(), context_->cluster);
         if (!read && read.error().code != Code::kCorrupt) co_return skip();
         if (!read) {
             item.set_outcome(proto::SettleCopies::FAILED);
             item.set_failure(read.error().context);
             co_return item;
         }
-        shipment = std::move(*read);
+        outgoing = std::move(*read);
     }
-    if (!shipment) {
+    if (!outgoing) {
         item.set_outcome(proto::SettleCopies::DROPPED);
         co_return item;
     }
-    auto sent = co_await deliver(std::move(destination), std::move(*shipment), std::move(item));
+    auto sent = co_await deliver(std::move(destination), std::move(*outgoing), std::move(item));
     if (!sent) co_return skip();
     co_return sent;
 }
 
 runtime::Task<std::optional<LinkSender::Item>> LinkSender::deliver(
-    std::shared_ptr<Destination> destination, Shipment shipment, Item item) {
-    auto arrival = co_await destination->send(std::move(shipment));
+    std::shared_ptr<Destination> destination, OutgoingVersion outgoing, Item item) {
+    auto arrival = co_await destination->send(std::move(outgoing));
     if (!arrival) {
         connection_.note_tried(item.ticket());
         if (destination.get() == connection_.destination()) {

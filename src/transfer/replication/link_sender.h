@@ -14,7 +14,7 @@
 
 #include "transfer/replication/link_connection.h"
 #include "transfer/replication/link_queue.h"
-#include "transfer/replication/link_settlement.h"
+#include "transfer/replication/link_result_writer.h"
 
 namespace hamster::transfer {
 
@@ -22,7 +22,7 @@ class LinkSender {
   public:
     // `context`, `job` and `pace` outlive it.
     LinkSender(const Context* context, jobs::Job* job, const proto::Link& link,
-               proto::Remote remote, jobs::Pace* pace, LinkConnection::Open open);
+               proto::Remote remote, jobs::RateLimiter* pace, LinkConnection::Open open);
 
     // Starts the work that is due, and reports the link's status to the job. Call it also when
     // `link` changes.
@@ -32,7 +32,7 @@ class LinkSender {
     runtime::Task<void> stop();
 
   private:
-    using Item = LinkSettlement::Item;
+    using Item = LinkResultWriter::Item;
     // Where the task of a key stands.
     struct KeyTask {
         enum class State : std::uint8_t { kSending, kFinished, kSkipped };
@@ -56,7 +56,7 @@ class LinkSender {
     // These two return the result to commit, if there is one.
     runtime::Task<std::optional<Item>> send_next(KeyTask* task);
     runtime::Task<std::optional<Item>> deliver(std::shared_ptr<Destination> destination,
-                                               Shipment shipment, Item item);
+                                               OutgoingVersion outgoing, Item item);
 
     const Context* context_;
     jobs::Job* job_;
@@ -64,7 +64,7 @@ class LinkSender {
     Throttle throttle_;
     LinkConnection connection_;
     LinkQueue queue_;
-    LinkSettlement settlement_;
+    LinkResultWriter result_writer_;
     runtime::Semaphore sending_;
     std::string error_;            // as in proto::Link
     std::uint64_t copied_before_;  // Link.copied when it last had caught up

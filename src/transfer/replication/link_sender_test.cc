@@ -27,17 +27,18 @@ struct FarSide {
     bool is_hamster = false;
     bool is_down = false;
     std::string outage = "down";
-    std::string epoch = "first";
+    std::string fingerprint = "first";
     int pieces = 0;  // of each body; one has 1000 bytes, and travels for 100 ms
     // Keys.
     std::set<std::string> hangs = {};
     std::set<std::string> fails = {};
     std::set<std::string> refuses = {};
-    std::map<std::string, std::vector<Shipment>> got = {};
+    std::map<std::string, std::vector<OutgoingVersion>> got = {};
 
     Ids ids_of(const std::string& key) {
         Ids ids;
-        for (const Shipment& shipment : got[key]) ids.push_back(shipment.version.version_id());
+        for (const OutgoingVersion& outgoing : got[key])
+            ids.push_back(outgoing.version.version_id());
         return ids;
     }
 };
@@ -46,10 +47,10 @@ class ToldDestination final : public Destination {
   public:
     ToldDestination(FarSide* far, Throttle* throttle) : far_(far), throttle_(throttle) {}
     [[nodiscard]] bool is_hamster() const override { return far_->is_hamster; }
-    [[nodiscard]] const std::string& epoch() const override { return far_->epoch; }
+    [[nodiscard]] const std::string& fingerprint() const override { return far_->fingerprint; }
     [[nodiscard]] bool went_back() const override { return false; }
-    Task<Outcome<Arrival>> send(Shipment shipment) override {
-        const std::string key = shipment.key;
+    Task<Outcome<SendResult>> send(OutgoingVersion outgoing) override {
+        const std::string key = outgoing.key;
         co_await far_->world->clock.sleep(milliseconds(1 + far_->world->random.below(20)));
         while (far_->hangs.contains(key)) co_await far_->world->clock.sleep(milliseconds(100));
         for (int piece = 0; piece < far_->pieces; ++piece) {
@@ -60,9 +61,9 @@ class ToldDestination final : public Destination {
         if (far_->is_down || far_->fails.contains(key)) {
             co_return std::unexpected(s3client::Failure{.message = "broken"});
         }
-        if (far_->refuses.contains(key)) co_return Arrival{.refusal = "not this one"};
-        far_->got[key].push_back(std::move(shipment));
-        co_return Arrival{.remote_version = "there"};
+        if (far_->refuses.contains(key)) co_return SendResult{.refusal = "not this one"};
+        far_->got[key].push_back(std::move(outgoing));
+        co_return SendResult{.remote_version = "there"};
     }
     Task<Outcome<ComparedPage>> compare(std::string) override { co_return ComparedPage{}; }
 
@@ -142,11 +143,11 @@ class LinkSenderTest : public ::testing::Test {
     FarSide far{.world = &sim.harness()};
     Context context{.world = &sim.harness(), .metadata = &metadata};
     proto::Remote remote;
-    LinkConnection::Open open = [this](const LinkParts& parts) {
+    LinkConnection::Open open = [this](const LinkContext& parts) {
         return open_far_side(&far, parts.throttle);
     };
     jobs::Job job{&sim.harness(), {}};
-    jobs::Pace pace{&sim.harness().clock};
+    jobs::RateLimiter pace{&sim.harness().clock};
     std::unique_ptr<LinkSender> sender;
 };
 
@@ -173,7 +174,7 @@ TEST_F(LinkSenderTest, AVersionNamesThoseAboveItThatAreDatedEarlier) {
     put("key");
     replicate();
     pass(60'000);
-    const std::vector<Shipment>& got = far.got["key"];
+    const std::vector<OutgoingVersion>& got = far.got["key"];
     ASSERT_EQ(got.size(), 42U);
     Ids nearest_and_highest(names.begin() + 1, names.begin() + 16);
     nearest_and_highest.push_back(names.back());
@@ -211,7 +212,7 @@ TEST_F(LinkSenderTest, ALoneWriteIsSettledAtTheNextLook) {
     const std::string second = put("key");
     pass(250);
     EXPECT_EQ(link().owed(), 0U);
-    const std::vector<Shipment>& got = far.got["key"];
+    const std::vector<OutgoingVersion>& got = far.got["key"];
     ASSERT_EQ(got.size(), 2U);
     EXPECT_EQ(got[0].older, "");
     EXPECT_EQ(got[0].newer, second);
@@ -284,7 +285,7 @@ TEST_F(LinkSenderTest, SweepsWhileTheRemoteIsDownAndAgainForAnotherEpoch) {
     EXPECT_EQ(link().error(), "");
 
     far.got.clear();
-    far.epoch = "second";
+    far.fingerprint = "second";
     pass(context.options.check_remote_every_ms + 5000);
     EXPECT_EQ(far.got.size(), 12U);
     EXPECT_EQ(link().owed(), 0U);

@@ -24,7 +24,7 @@ struct LinkJob {
     const Context* context = nullptr;
     std::uint64_t number = 0;
     proto::Remote remote;
-    std::shared_ptr<jobs::Pace> pace;
+    std::shared_ptr<jobs::RateLimiter> pace;
     LinkConnection::Open open;
     std::shared_ptr<std::weak_ptr<SharedClient>> newest_shared;  // of all jobs
     std::shared_ptr<SharedClient> shared = {};  // null unless it sends to a second site
@@ -45,7 +45,7 @@ struct LinkJob {
         const meta::View view = context->metadata->here();
         CO_TRY_ASSIGN(const auto link, meta::link_numbered(view, number));
         if (!link) co_return jobs::Next::done();
-        if (jobs::is_shut(context->outlet)) co_return jobs::waits_for_outlet();
+        if (jobs::is_egress_closed(context->egress_gate)) co_return jobs::waits_for_egress_gate();
         if (sender == nullptr) {
             sender = std::make_unique<LinkSender>(context, job, *link, remote, pace.get(),
                                                   way_to_remote());
@@ -117,8 +117,8 @@ class LinkJobs {
     }
 
     void follow(const proto::Link& link, proto::Remote remote) {
-        std::shared_ptr<jobs::Pace>& pace = paces_[remote.name()];
-        if (pace == nullptr) pace = std::make_shared<jobs::Pace>(&context_->world->clock);
+        std::shared_ptr<jobs::RateLimiter>& pace = paces_[remote.name()];
+        if (pace == nullptr) pace = std::make_shared<jobs::RateLimiter>(&context_->world->clock);
         pace->set_rate(remote.bytes_per_s());
         remote.clear_bytes_per_s();
         Entry& entry = jobs_[link.number()];
@@ -138,7 +138,7 @@ class LinkJobs {
         return {.name = "replication",
                 .subject =
                     fmt::format("{} to {}/{}", link.bucket(), link.remote(), link.remote_bucket()),
-                .who = jobs::Who::kLeader,
+                .who = jobs::RunsOn::kLeader,
                 .has_own_alarm = true,
                 .every = std::chrono::milliseconds(context_->options.look_every_ms),
                 .loop = context_->world,
@@ -158,8 +158,8 @@ class LinkJobs {
     LinkConnection::Open open_;
     std::shared_ptr<std::weak_ptr<SharedClient>> shared_ =
         std::make_shared<std::weak_ptr<SharedClient>>();
-    std::map<std::string, std::shared_ptr<jobs::Pace>> paces_;  // by remote
-    std::map<std::uint64_t, Entry> jobs_;                       // by link
+    std::map<std::string, std::shared_ptr<jobs::RateLimiter>> paces_;  // by remote
+    std::map<std::uint64_t, Entry> jobs_;                              // by link
 };
 
 }  // namespace
@@ -168,7 +168,7 @@ jobs::Spec links_spec(const Context* context, runtime::World* control, jobs::Gro
                       LinkConnection::Open open) {
     const auto links = std::make_shared<LinkJobs>(context, control, group, std::move(open));
     return {.name = "replication-links",
-            .who = jobs::Who::kLeader,
+            .who = jobs::RunsOn::kLeader,
             .is_chore = true,
             .every = std::chrono::milliseconds(context->options.look_every_ms),
             .loop = context->world,

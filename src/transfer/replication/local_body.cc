@@ -26,14 +26,14 @@ std::size_t bytes_of_one_turn(const meta::View& view, std::uint64_t number) {
 
 }  // namespace
 
-LocalBody::LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
-                     std::string front)
-    : parts_(parts), shipment_(shipment), range_(range), front_(std::move(front)) {
+LocalBody::LocalBody(const LinkContext* parts, const OutgoingVersion* outgoing,
+                     objects::ByteRange range, std::string front)
+    : parts_(parts), outgoing_(outgoing), range_(range), front_(std::move(front)) {
     if (is_sealed()) range_.length = crypto::sealed_length(range_.length);
 }
 
 bool LocalBody::is_sealed() const {
-    return shipment_->version.encryption().kind() == proto::Encryption::CLIENT;
+    return outgoing_->version.encryption().kind() == proto::Encryption::CLIENT;
 }
 
 std::optional<std::uint64_t> LocalBody::size() const { return front_.size() + range_.length; }
@@ -60,12 +60,12 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
     auto view = co_await parts_->context->metadata->view();
     if (!view) co_return std::unexpected(view.error());
     most_at_once_ = bytes_of_one_turn(*view, parts_->link);
-    const auto id = base::VersionId::from_bytes(shipment_->version.version_id());
+    const auto id = base::VersionId::from_bytes(outgoing_->version.version_id());
     const auto found =
-        view->version(parts_->bucket, shipment_->key, id.value_or(base::VersionId{}));
+        view->version(parts_->bucket, outgoing_->key, id.value_or(base::VersionId{}));
     if (!found) co_return unreadable(found.error());
     const std::optional<proto::Version>& version = *found;
-    if (!version || meta::place_of(*version) != meta::place_of(shipment_->version)) {
+    if (!version || meta::place_of(*version) != meta::place_of(outgoing_->version)) {
         co_return refuse("it has been deleted here");
     }
     if (is_sealed()) {
@@ -94,7 +94,7 @@ runtime::Task<Result<void>> LocalBody::open(std::uint64_t skipped) {
 runtime::Task<Result<void>> LocalBody::open_sealed(meta::View view) {
     std::uint64_t end = 0;
     base::BlobId id{};
-    for (const proto::Part& part : shipment_->version.parts()) {
+    for (const proto::Part& part : outgoing_->version.parts()) {
         id = base::BlobId::from_bytes(part.blob_id()).value_or(base::BlobId{});
         end += part.size();
         if (end > range_.offset) break;

@@ -19,7 +19,7 @@ namespace hamster::transfer {
 class LocalBody final : public http::BodySource {
   public:
     // Both outlive it. `front` is sent before the bytes.
-    LocalBody(const LinkParts* parts, const Shipment* shipment, objects::ByteRange range,
+    LocalBody(const LinkContext* parts, const OutgoingVersion* outgoing, objects::ByteRange range,
               std::string front = {});
 
     [[nodiscard]] std::optional<std::uint64_t> size() const override;
@@ -38,8 +38,8 @@ class LocalBody final : public http::BodySource {
     std::unexpected<Error> refuse(std::string why);
     std::unexpected<Error> unreadable(Error error);
 
-    const LinkParts* parts_;
-    const Shipment* shipment_;
+    const LinkContext* parts_;
+    const OutgoingVersion* outgoing_;
     objects::ByteRange range_;
     std::string front_;
     std::string refusal_;

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <pugixml.hpp>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 #include "crypto/digest.h"
 #include "meta/schema/replication.h"
@@ -43,7 +43,7 @@ s3::Header md5_header(std::string_view md5) {
 
 // The store objects to this one version. All else holds the link up, which keeps the order.
 bool is_about_version(const Failure& failure) {
-    if (failure.is_passing() || failure.status == 401 || failure.status == 403 ||
+    if (failure.is_transient() || failure.status == 401 || failure.status == 403 ||
         failure.status == 404)
         return false;
     return failure.status / 100 != 3 && !failure.code.contains("Quota") &&
@@ -56,43 +56,43 @@ s3::Header checksum_field(const proto::Checksum& checksum) {
 }
 
 // An older version that can arrive later could not be put below this one.
-Result<bool> waits_for_older(const LinkParts& parts, const Shipment& shipment) {
+Result<bool> waits_for_older(const LinkContext& parts, const OutgoingVersion& outgoing) {
     constexpr std::size_t kLookedAt = 1000;
-    TRY_ASSIGN(const auto owed, meta::owed_of_key(parts.context->metadata->here(), parts.link,
-                                                  shipment.key, kLookedAt));
-    return std::ranges::any_of(owed, [&](const meta::OwedEntry& older) {
+    TRY_ASSIGN(const auto owed, meta::pending_of_key(parts.context->metadata->here(), parts.link,
+                                                     outgoing.key, kLookedAt));
+    return std::ranges::any_of(owed, [&](const meta::PendingEntry& older) {
         const std::string& why = older.owed.failure();
-        return older.place < meta::place_of(shipment.version) &&
+        return older.place < meta::place_of(outgoing.version) &&
                (why.starts_with(kKeyIsDisabled) || why.starts_with(kNotEncrypted) ||
                 why.starts_with(kWaitsForOlder));
     });
 }
 
 // What no request can give to a copy afterwards; empty: it has all that.
-std::string lasting_lack(const LinkTerms& terms, const proto::Version& here,
+std::string lasting_lack(const LinkRules& terms, const proto::Version& here,
                          const proto::Version& there) {
-    SeenVersion original{.size = here.size()};
-    SeenVersion copy = original;
-    see_protection(here, &original);
-    see_protection(there, &copy);
+    ObservedVersion original{.size = here.size()};
+    ObservedVersion copy = original;
+    add_protection(here, &original);
+    add_protection(there, &copy);
     if (here.retention().mode() != there.retention().mode()) {
-        original.retention = seen_in_full(here).retention;
-        copy.retention = seen_in_full(there).retention;
+        original.retention = observed_in_full(here).retention;
+        copy.retention = observed_in_full(there).retention;
     }
     const VersionComparison found = terms.compare(std::move(original), std::move(copy));
     return found.different.empty() ? "" : terms.explain(found).text;
 }
 
 // A shipment with the encryption that clients are told of.
-struct Parcel : Shipment {
-    LinkTerms terms;
+struct Parcel : OutgoingVersion {
+    LinkRules terms;
 };
 
-Outcome<Parcel> parcel_of(const LinkParts& parts, Shipment shipment) {
+Outcome<Parcel> parcel_of(const LinkContext& parts, OutgoingVersion outgoing) {
     const meta::View view = parts.context->metadata->here();
-    TRY_ASSIGN(LinkTerms terms, LinkTerms::read(view, parts, LinkTerms::For::kSending));
-    TRY(terms.show_protection(view, &shipment.version));
-    return Parcel{std::move(shipment), std::move(terms)};
+    TRY_ASSIGN(LinkRules terms, LinkRules::read(view, parts, LinkRules::For::kSending));
+    TRY(terms.set_effective_protection(view, &outgoing.version));
+    return Parcel{std::move(outgoing), std::move(terms)};
 }
 
 // Why a copy that is there lacks something. Newer versions need not wait for a permission.
@@ -105,9 +105,9 @@ bool needs_lock(const proto::Version& version, std::uint64_t now_ms) {
     return is_retained(version, now_ms) || version.legal_hold() == proto::LEGAL_HOLD_ON;
 }
 
-Outcome<Arrival> arrival_in(const http::Head& head) {
+Outcome<SendResult> arrival_in(const http::Head& head) {
     const std::string id = s3client::one_line(head.find("x-amz-version-id").value_or(""));
-    if (!id.empty() && id != "null") return Arrival{.remote_version = id};
+    if (!id.empty() && id != "null") return SendResult{.remote_version = id};
     return std::unexpected(Failure{
         .message = "the remote has made no new version. Turn versioning on for all of its bucket"});
 }
@@ -120,46 +120,49 @@ bool takes_any_key(const http::Head& head) {
 
 class OtherStore final : public Destination {
   public:
-    OtherStore(LinkParts parts, std::string epoch, bool takes_any_key)
-        : parts_(std::move(parts)), epoch_(std::move(epoch)), takes_any_key_(takes_any_key) {}
+    OtherStore(LinkContext parts, std::string fingerprint, bool takes_any_key)
+        : parts_(std::move(parts)),
+          fingerprint_(std::move(fingerprint)),
+          takes_any_key_(takes_any_key) {}
 
     [[nodiscard]] bool is_hamster() const override { return false; }
-    [[nodiscard]] const std::string& epoch() const override { return epoch_; }
+    [[nodiscard]] const std::string& fingerprint() const override { return fingerprint_; }
     [[nodiscard]] bool went_back() const override { return false; }
     Task<Outcome<ComparedPage>> compare(std::string after) override {
         return without_races(&parts_, compare_page(&parts_, std::move(after)));
     }
-    Task<Outcome<Arrival>> send(Shipment shipment) override {
+    Task<Outcome<SendResult>> send(OutgoingVersion outgoing) override {
         const bool may = co_await parts_.throttle->take(0);
         if (!may) co_return std::unexpected(Failure{.message = "this node does not lead any more"});
-        CO_TRY_ASSIGN(const Parcel parcel, parcel_of(parts_, std::move(shipment)));
+        CO_TRY_ASSIGN(const Parcel parcel, parcel_of(parts_, std::move(outgoing)));
         auto arrival = co_await deliver(&parcel);
         if (!arrival && is_about_version(arrival.error())) {
-            co_return Arrival{.refusal = arrival.error().text()};
+            co_return SendResult{.refusal = arrival.error().text()};
         }
         co_return arrival;
     }
 
   private:
-    using Followed = std::optional<Arrival>;  // nullopt: there is no such copy
+    using Followed = std::optional<SendResult>;  // nullopt: there is no such copy
     enum class Age : std::uint8_t { kJustMade, kOlder };
 
     [[nodiscard]] std::uint64_t now_ms() const { return parts_.context->world->clock.unix_ms(); }
-    [[nodiscard]] Call call_to(std::string method, const Shipment& shipment) const {
-        return {.method = std::move(method), .bucket = parts_.remote_bucket, .key = shipment.key};
+    [[nodiscard]] Call call_to(std::string method, const OutgoingVersion& outgoing) const {
+        return {.method = std::move(method), .bucket = parts_.remote_bucket, .key = outgoing.key};
     }
 
-    Task<Outcome<Arrival>> deliver(const Parcel* shipment) {
-        const proto::Version& version = shipment->version;
+    Task<Outcome<SendResult>> deliver(const Parcel* outgoing) {
+        const proto::Version& version = outgoing->version;
         if (version.encryption().kind() == proto::Encryption::CLIENT) {
-            co_return Arrival{.refusal =
-                                  "it is encrypted with the key of a client (SSE-C), which this "
-                                  "store does not have"};
+            co_return SendResult{.refusal =
+                                     "it is encrypted with the key of a client (SSE-C), which this "
+                                     "store does not have"};
         }
-        if (!takes_any_key_ && !is_tidy_path(shipment->key)) {
-            co_return Arrival{.refusal =
-                                  "its key begins with a slash, or has //, /./ or /../ in it. This "
-                                  "store could take it for another key"};
+        if (!takes_any_key_ && !is_tidy_path(outgoing->key)) {
+            co_return SendResult{
+                .refusal =
+                    "its key begins with a slash, or has //, /./ or /../ in it. This "
+                    "store could take it for another key"};
         }
         if (!has_lock_ && needs_lock(version, now_ms())) {
             const auto lock =
@@ -167,112 +170,115 @@ class OtherStore final : public Destination {
             if (!lock && !lock.error().is_unsupported()) co_return std::unexpected(lock.error());
             has_lock_ = lock && lock->has_value();
             if (!has_lock_) {
-                co_return Arrival{.refusal =
-                                      "it has a retention or a legal hold, and the bucket of the "
-                                      "remote has no object lock. Replicate to a bucket that has"};
+                co_return SendResult{
+                    .refusal =
+                        "it has a retention or a legal hold, and the bucket of the "
+                        "remote has no object lock. Replicate to a bucket that has"};
             }
         }
         const proto::Copy* copy = meta::copy_of(version, parts_.link);
         if (copy != nullptr && !copy->remote_version().empty() && !version.delete_marker()) {
-            const auto followed = co_await follow(shipment, copy->remote_version(), Age::kOlder);
+            const auto followed = co_await follow(outgoing, copy->remote_version(), Age::kOlder);
             // Another store at the same address may not like the form of the id.
             if (!followed && followed.error().status != 400)
                 co_return std::unexpected(followed.error());
             if (const Followed arrival = followed.value_or(std::nullopt)) co_return *arrival;
         }
-        auto arrival = co_await find_or_make(shipment);
+        auto arrival = co_await find_or_make(outgoing);
         co_return arrival;
     }
 
-    Task<Outcome<Arrival>> find_or_make(const Parcel* shipment) {
-        const proto::Version& version = shipment->version;
-        CO_TRY_ASSIGN(const auto spot, co_await find_spot(&parts_, shipment));
+    Task<Outcome<SendResult>> find_or_make(const Parcel* outgoing) {
+        const proto::Version& version = outgoing->version;
+        CO_TRY_ASSIGN(const auto spot, co_await find_remote_position(&parts_, outgoing));
         if (!spot.found.empty()) {
-            if (version.delete_marker()) co_return Arrival{.remote_version = spot.found};
-            CO_TRY_ASSIGN(const auto followed, co_await follow(shipment, spot.found, Age::kOlder));
+            if (version.delete_marker()) co_return SendResult{.remote_version = spot.found};
+            CO_TRY_ASSIGN(const auto followed, co_await follow(outgoing, spot.found, Age::kOlder));
             if (const Followed& arrival = followed) co_return *arrival;
             co_return std::unexpected(
                 Failure{.message = "the remote lists a version that it does not have"});
         }
-        if (spot.is_overtaken && version.delete_marker() && spot.hides_nothing) co_return Arrival{};
+        if (spot.is_overtaken && version.delete_marker() && spot.hides_nothing)
+            co_return SendResult{};
         if (spot.is_overtaken) {
-            co_return Arrival{
+            co_return SendResult{
                 .refusal =
                     "the remote has a newer version of this key already, and would show this older "
                     "one as the newest. Only a Hamster can put it below"};
         }
-        if (shipment->terms.link().failed() > 0) {
-            CO_TRY_ASSIGN(const bool waits, outcome_here(waits_for_older(parts_, *shipment)));
+        if (outgoing->terms.link().failed() > 0) {
+            CO_TRY_ASSIGN(const bool waits, outcome_here(waits_for_older(parts_, *outgoing)));
             if (waits)
-                co_return Arrival{.refusal =
-                                      std::string(kWaitsForOlder) +
-                                      ", which has failed: this store orders them by arrival"};
+                co_return SendResult{.refusal =
+                                         std::string(kWaitsForOlder) +
+                                         ", which has failed: this store orders them by arrival"};
         }
         // Another leader would not see what this one sends from here on.
         if (!parts_.job->goes_on())
             co_return std::unexpected(Failure{.message = "this node does not lead any more"});
-        auto making = version.delete_marker() ? make_marker(shipment) : make_copy(shipment);
+        auto making = version.delete_marker() ? make_marker(outgoing) : make_copy(outgoing);
         auto arrival = co_await std::move(making);
         co_return arrival;
     }
 
-    Task<Outcome<Arrival>> offer_until_taken(const Parcel* shipment) {
-        if (!encrypts_ && shipment->version.encryption().kind() != proto::Encryption::NONE) {
+    Task<Outcome<SendResult>> offer_until_taken(const Parcel* outgoing) {
+        if (!encrypts_ && outgoing->version.encryption().kind() != proto::Encryption::NONE) {
             CO_TRY_ASSIGN(encrypts_, co_await encrypts_by_default(&parts_));
         }
-        Offer offer(&shipment->version, &refusals_, encrypts_.value_or(false));
+        UploadFeatures offer(&outgoing->version, &refusals_, encrypts_.value_or(false));
         for (;;) {
-            if (!offer.why_plain().empty() && !shipment->terms.accepts(Acceptable::kEncryption)) {
-                co_return Arrival{.refusal = fmt::format(
-                                      "{} ({}). Let it encrypt{}", kNotEncrypted, offer.why_plain(),
-                                      shipment->terms.how_to_accept(Acceptable::kEncryption))};
+            if (!offer.why_plain().empty() && !outgoing->terms.accepts(Acceptable::kEncryption)) {
+                co_return SendResult{
+                    .refusal =
+                        fmt::format("{} ({}). Let it encrypt{}", kNotEncrypted, offer.why_plain(),
+                                    outgoing->terms.how_to_accept(Acceptable::kEncryption))};
             }
-            const Shipment offered{.key = shipment->key, .version = offer.version()};
+            const OutgoingVersion offered{.key = outgoing->key, .version = offer.version()};
             auto made = co_await send_bytes(&offered);
             if (made && made->refusal.empty()) offer.note_taken();
-            if (made || !offer.lessen(made.error())) co_return made;
+            if (made || !offer.drop_refused_feature(made.error())) co_return made;
         }
     }
 
     // Some stores accept the headers for tags, locks or encryption, and ignore them.
-    Task<Outcome<Arrival>> make_copy(const Parcel* shipment) {
-        const proto::Version& version = shipment->version;
-        auto made = co_await offer_until_taken(shipment);
+    Task<Outcome<SendResult>> make_copy(const Parcel* outgoing) {
+        const proto::Version& version = outgoing->version;
+        auto made = co_await offer_until_taken(outgoing);
         if (!made || !made->refusal.empty()) co_return made;
         const bool needs_key = version.encryption().kind() != proto::Encryption::NONE &&
-                               !shipment->terms.accepts(Acceptable::kEncryption);
+                               !outgoing->terms.accepts(Acceptable::kEncryption);
         if (version.headers().tags().empty() && !needs_key && !needs_lock(version, now_ms()))
             co_return made;
-        const auto followed = co_await follow(shipment, made->remote_version, Age::kJustMade);
+        const auto followed = co_await follow(outgoing, made->remote_version, Age::kJustMade);
         if (!followed && followed.error().status == 403) {
-            co_return Arrival{.refusal =
-                                  "its copy cannot be checked: allow s3:GetObjectVersion there"};
+            co_return SendResult{.refusal =
+                                     "its copy cannot be checked: allow s3:GetObjectVersion there"};
         }
         CO_TRY(followed);
         co_return followed->value_or(
-            Arrival{.refusal = "the remote has taken it, but does not show it"});
+            SendResult{.refusal = "the remote has taken it, but does not show it"});
     }
 
-    Task<Outcome<Arrival>> send_bytes(const Shipment* shipment) {
-        const bool has_parts = shipment->version.multipart() || shipment->version.parts_size() > 1;
-        return has_parts ? make_in_parts(shipment) : make_at_once(shipment);
+    Task<Outcome<SendResult>> send_bytes(const OutgoingVersion* outgoing) {
+        const bool has_parts = outgoing->version.multipart() || outgoing->version.parts_size() > 1;
+        return has_parts ? make_in_parts(outgoing) : make_at_once(outgoing);
     }
 
-    Task<Outcome<Arrival>> make_marker(const Shipment* shipment) {
-        Call call = call_to("DELETE", *shipment);
-        call.is_repeatable = false;
+    Task<Outcome<SendResult>> make_marker(const OutgoingVersion* outgoing) {
+        Call call = call_to("DELETE", *outgoing);
+        call.is_idempotent = false;
         CO_TRY_ASSIGN(const auto answer, co_await parts_.client->ask(std::move(call)));
         // Some stores make no marker for a key that is deleted already.
-        co_return arrival_in(answer.head).value_or(Arrival{});
+        co_return arrival_in(answer.head).value_or(SendResult{});
     }
 
-    Task<Outcome<Arrival>> make_at_once(const Shipment* shipment) {
-        const proto::Version& version = shipment->version;
-        LocalBody body(&parts_, shipment, {0, version.size()});
-        Call call = call_to("PUT", *shipment);
+    Task<Outcome<SendResult>> make_at_once(const OutgoingVersion* outgoing) {
+        const proto::Version& version = outgoing->version;
+        LocalBody body(&parts_, outgoing, {0, version.size()});
+        Call call = call_to("PUT", *outgoing);
         call.headers = headers_of_copy(version, now_ms());
         if (version.has_checksum()) call.headers.push_back(checksum_field(version.checksum()));
-        call.is_repeatable = false;
+        call.is_idempotent = false;
         if (version.size() == 0) {
             call.headers.push_back(md5_header(crypto::md5({})));
         } else {
@@ -281,57 +287,57 @@ class OtherStore final : public Destination {
                 call.headers.push_back(md5_header(version.parts(0).md5()));
         }
         const auto answer = co_await parts_.client->ask(std::move(call));
-        if (!answer && !body.refusal().empty()) co_return Arrival{.refusal = body.refusal()};
+        if (!answer && !body.refusal().empty()) co_return SendResult{.refusal = body.refusal()};
         CO_TRY(answer);
         // MinIO keeps no versions of a folder.
-        if (shipment->key.ends_with('/')) {
-            co_return arrival_in(answer->head).value_or(Arrival{.remote_version = "null"});
+        if (outgoing->key.ends_with('/')) {
+            co_return arrival_in(answer->head).value_or(SendResult{.remote_version = "null"});
         }
         co_return arrival_in(answer->head);
     }
 
-    Task<Outcome<Arrival>> make_in_parts(const Shipment* shipment) {
-        Call call = call_to("POST", *shipment);
+    Task<Outcome<SendResult>> make_in_parts(const OutgoingVersion* outgoing) {
+        Call call = call_to("POST", *outgoing);
         call.query.push_back({"uploads", "", false});
-        call.headers = headers_of_copy(shipment->version, now_ms());
-        if (const proto::Checksum& checksum = shipment->version.checksum();
+        call.headers = headers_of_copy(outgoing->version, now_ms());
+        if (const proto::Checksum& checksum = outgoing->version.checksum();
             !checksum.value().empty()) {
             call.headers.push_back({"x-amz-checksum-algorithm",
                                     std::string(s3::algorithm_name(checksum.algorithm()))});
             if (checksum.type() == proto::CHECKSUM_TYPE_FULL_OBJECT)
                 call.headers.push_back({"x-amz-checksum-type", "FULL_OBJECT"});
         }
-        call.is_repeatable = false;
+        call.is_idempotent = false;
         CO_TRY_ASSIGN(const auto begun, co_await parts_.client->ask(std::move(call)));
         const std::string upload =
             value_in_document(begun.body, "InitiateMultipartUploadResult", "UploadId").value_or("");
         if (upload.empty()) co_return s3client::not_s3("begin of an upload");
-        auto arrival = co_await fill_upload(shipment, upload);
+        auto arrival = co_await fill_upload(outgoing, upload);
         if (arrival && arrival->refusal.empty()) co_return arrival;
-        Call abort = call_to("DELETE", *shipment);
+        Call abort = call_to("DELETE", *outgoing);
         abort.query.push_back({"uploadId", upload, true});
         // If this fails too, the parts stay until a lifecycle rule there removes them.
         (void)co_await parts_.client->ask(std::move(abort));
         co_return arrival;
     }
 
-    Task<Outcome<Arrival>> fill_upload(const Shipment* shipment, std::string upload) {
+    Task<Outcome<SendResult>> fill_upload(const OutgoingVersion* outgoing, std::string upload) {
         s3::XmlWriter list;
         list.open_root("CompleteMultipartUpload");
         std::uint64_t offset = 0;
         std::uint32_t number = 0;
-        for (const proto::Part& part : shipment->version.parts()) {
+        for (const proto::Part& part : outgoing->version.parts()) {
             number = std::max(number + 1, part.number());
-            LocalBody body(&parts_, shipment, {offset, part.size()});
+            LocalBody body(&parts_, outgoing, {offset, part.size()});
             offset += part.size();
-            Call call = call_to("PUT", *shipment);
+            Call call = call_to("PUT", *outgoing);
             call.query = {{"partNumber", std::to_string(number), true}, {"uploadId", upload, true}};
             call.headers.push_back(md5_header(part.size() == 0 ? crypto::md5({}) : part.md5()));
-            const bool has_checksum = shipment->version.has_checksum();
+            const bool has_checksum = outgoing->version.has_checksum();
             if (has_checksum) call.headers.push_back(checksum_field(part.checksum()));
             if (part.size() > 0) call.source = &body;
             const auto answer = co_await parts_.client->ask(std::move(call));
-            if (!answer && !body.refusal().empty()) co_return Arrival{.refusal = body.refusal()};
+            if (!answer && !body.refusal().empty()) co_return SendResult{.refusal = body.refusal()};
             CO_TRY(answer);
             list.open("Part");
             list.element("PartNumber", number);
@@ -344,14 +350,14 @@ class OtherStore final : public Destination {
             list.close();
         }
         list.close();
-        Call call = call_to("POST", *shipment);
+        Call call = call_to("POST", *outgoing);
         call.query.push_back({"uploadId", upload, true});
         call.body = std::move(list).take();
-        call.is_repeatable = false;
+        call.is_idempotent = false;
         CO_TRY_ASSIGN(const auto answer, co_await parts_.client->ask(std::move(call)));
         // An error may follow the status 200.
         if (!value_in_document(answer.body, "CompleteMultipartUploadResult", "ETag")) {
-            const Failure failure = s3client::failure_in(answer.head, answer.body);
+            const Failure failure = s3client::parse_failure(answer.head, answer.body);
             co_return std::unexpected(
                 Failure{.message = "an upload was not completed: " + failure.text()});
         }
@@ -359,11 +365,11 @@ class OtherStore final : public Destination {
     }
 
     // Gives a copy the tags and locks of its version.
-    Task<Outcome<Followed>> follow(const Parcel* shipment, std::string id, Age age) {
-        const proto::Version& version = shipment->version;
-        const s3client::VersionName name{parts_.remote_bucket, shipment->key, std::move(id)};
+    Task<Outcome<Followed>> follow(const Parcel* outgoing, std::string id, Age age) {
+        const proto::Version& version = outgoing->version;
+        const s3client::VersionName name{parts_.remote_bucket, outgoing->key, std::move(id)};
         CO_TRY_ASSIGN(const auto described, co_await describe_there(&parts_, name));
-        const std::optional<s3client::Described>& there = described;
+        const std::optional<s3client::VersionInfo>& there = described;
         if (!there) co_return std::nullopt;
         // An id was judged by the listing. Null may have been overwritten since.
         const bool is_original = name.id == "null"
@@ -371,16 +377,16 @@ class OtherStore final : public Destination {
                                                                 .size = there->version.size()})
                                      : version.origin().version() == name.id;
         if (!is_original && mark_in(there->version) != mark_of(version)) co_return std::nullopt;
-        CO_TRY_ASSIGN(const auto lack, co_await equip(shipment, &name, *there, age));
-        if (!lack.empty()) co_return Arrival{.refusal = "its bytes have arrived, but " + lack};
-        co_return Arrival{.remote_version = name.id};
+        CO_TRY_ASSIGN(const auto lack, co_await equip(outgoing, &name, *there, age));
+        if (!lack.empty()) co_return SendResult{.refusal = "its bytes have arrived, but " + lack};
+        co_return SendResult{.remote_version = name.id};
     }
 
     // Answers what the copy still lacks; empty: nothing.
-    Task<Outcome<std::string>> equip(const Parcel* shipment, const s3client::VersionName* name,
-                                     s3client::Described there, Age age) {
-        const LinkTerms& terms = shipment->terms;
-        proto::Version wanted = shipment->version;
+    Task<Outcome<std::string>> equip(const Parcel* outgoing, const s3client::VersionName* name,
+                                     s3client::VersionInfo there, Age age) {
+        const LinkRules& terms = outgoing->terms;
+        proto::Version wanted = outgoing->version;
         if (!is_retained(wanted, now_ms())) wanted.clear_retention();
         if (terms.hardens(wanted, there.version)) {
             wanted.mutable_retention()->set_until_ms(there.version.retention().until_ms());
@@ -414,7 +420,7 @@ class OtherStore final : public Destination {
                 base::iso8601(missing.retention->until_ms()));
             retained = co_await set_there(name, "retention", document);
             // To some stores, making GOVERNANCE stricter is a way past it.
-            if (!retained && !retained.error().is_passing() && missing.changes_mode) {
+            if (!retained && !retained.error().is_transient() && missing.changes_mode) {
                 retained = co_await set_there(name, "retention", std::move(document), true);
             }
         }
@@ -426,7 +432,7 @@ class OtherStore final : public Destination {
         if (!held) co_return reason_of_lack(held.error());
         CO_TRY_ASSIGN(const auto described, co_await describe_there(&parts_, *name));
         missing =
-            missing_locks(*version, described.value_or(s3client::Described{}).version, now_ms());
+            missing_locks(*version, described.value_or(s3client::VersionInfo{}).version, now_ms());
         if (!missing.hold && !missing.retention) co_return std::string();
         co_return std::string(
             "the remote does not show it. Allow s3:GetObjectRetention and s3:GetObjectLegalHold "
@@ -467,12 +473,12 @@ class OtherStore final : public Destination {
         co_return Outcome<>();
     }
 
-    LinkParts parts_;
-    std::string epoch_;
+    LinkContext parts_;
+    std::string fingerprint_;
     bool takes_any_key_;
     bool has_lock_ = false;         // false: not known yet
     std::optional<bool> encrypts_;  // its bucket, by default
-    Offer::Refusals refusals_;
+    UploadFeatures::Refusals refusals_;
 };
 
 }  // namespace
@@ -493,7 +499,7 @@ std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint
     const proto::ObjectHeaders& stored = version.headers();
     std::vector<s3::Header> headers;
     const auto add = [&headers](std::string name, std::string_view value) {
-        value = base::without_blanks(value);
+        value = base::trim_whitespace(value);
         if (!value.empty()) headers.push_back({std::move(name), std::string(value)});
     };
     add("content-type", stored.content_type());
@@ -508,7 +514,7 @@ std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint
         std::string value = s3::ops::encode_rfc2047(pair.value());
         // Stores do not agree on how to sign a tab, and a header loses the blanks around it.
         // MinIO would unpack an object that says snowball-auto-extract in plain text.
-        if (value.contains('\t') || value != base::without_blanks(value) ||
+        if (value.contains('\t') || value != base::trim_whitespace(value) ||
             pair.name() == "snowball-auto-extract") {
             value = "=?UTF-8?B?" + base::base64_encode(base::as_bytes(pair.value())) + "?=";
         }
@@ -568,7 +574,7 @@ bool has_these_tags(const proto::Version& here, const std::vector<proto::Pair>& 
 
 namespace hamster::transfer {
 
-runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkParts parts) {
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkContext parts) {
     s3client::Call call{.bucket = parts.remote_bucket};
     call.query.push_back({"versioning", "", false});
     const auto answer = co_await parts.client->ask(std::move(call));
@@ -593,14 +599,14 @@ runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(
     }
     // A bucket that was made anew has another date. Keys that may not list buckets cannot tell.
     const auto buckets = co_await s3client::list_buckets(parts.client);
-    if (!buckets && buckets.error().is_passing()) co_return std::unexpected(buckets.error());
+    if (!buckets && buckets.error().is_transient()) co_return std::unexpected(buckets.error());
     std::string created;
     if (buckets && buckets->created.contains(parts.remote_bucket)) {
         created = buckets->created.at(parts.remote_bucket);
     }
-    std::string epoch = s3::sha256_hex("other store " + created).substr(0, 32);
+    std::string fingerprint = s3::sha256_hex("other store " + created).substr(0, 32);
     const bool takes_any_key = answer && other_store::takes_any_key(answer->head);
-    co_return std::make_unique<other_store::OtherStore>(std::move(parts), std::move(epoch),
+    co_return std::make_unique<other_store::OtherStore>(std::move(parts), std::move(fingerprint),
                                                         takes_any_key);
 }
 

@@ -18,7 +18,7 @@
 #include "s3client/listings.h"
 #include "s3client/objects.h"
 #include "transfer/replication/destination.h"
-#include "transfer/replication/link_terms.h"
+#include "transfer/replication/link_rules.h"
 
 namespace hamster::transfer::other_store {
 
@@ -58,7 +58,7 @@ inline std::unexpected<s3client::Failure> failure_here(const Error& error) {
 }
 
 // Where a version belongs among those that the remote has of its key.
-struct Spot {
+struct RemotePosition {
     std::string found = {};     // its id there; empty: it is not there
     bool is_overtaken = false;  // a newer one is there
     // Directly below it is a delete marker, or no copy at all. MinIO creates no delete marker in
@@ -66,27 +66,28 @@ struct Spot {
     bool hides_nothing = false;
 };
 // other_store_spot.cc. Both outlive the call.
-runtime::Task<s3client::Outcome<Spot>> find_spot(const LinkParts* parts, const Shipment* shipment);
+runtime::Task<s3client::Outcome<RemotePosition>> find_remote_position(
+    const LinkContext* parts, const OutgoingVersion* outgoing);
 // nullopt: it is gone.
-runtime::Task<s3client::Outcome<std::optional<s3client::Described>>> describe_there(
-    const LinkParts* parts, s3client::VersionName name);
+runtime::Task<s3client::Outcome<std::optional<s3client::VersionInfo>>> describe_there(
+    const LinkContext* parts, s3client::VersionName name);
 // These two in other_store_compare.cc. `shown`: by HEAD, with its tags and ACL; nullopt: it is only
 // listed.
 VersionComparison compare_with_copy(const proto::Version& here,
                                     const s3client::ListedVersion& listed,
                                     const std::optional<proto::Version>& shown,
-                                    std::uint64_t now_ms, const LinkTerms& terms = {});
-runtime::Task<s3client::Outcome<ComparedPage>> compare_page(const LinkParts* parts,
+                                    std::uint64_t now_ms, const LinkRules& terms = {});
+runtime::Task<s3client::Outcome<ComparedPage>> compare_page(const LinkContext* parts,
                                                             std::string after);
 
 // These in other_store_settings.cc. A store that lacks an operation has no such setting.
 // Without the grants to its owner. A name without a key: of the bucket.
-runtime::Task<s3client::Outcome<proto::Acl>> acl_there(const LinkParts* parts,
+runtime::Task<s3client::Outcome<proto::Acl>> acl_there(const LinkContext* parts,
                                                        s3client::VersionName name);
-runtime::Task<s3client::Outcome<proto::OpenAccess>> access_there(const LinkParts* parts);
+runtime::Task<s3client::Outcome<proto::OpenAccess>> access_there(const LinkContext* parts);
 // Those rules that can be read, and are understood.
-runtime::Task<s3client::Outcome<proto::Lifecycle>> lifecycle_there(const LinkParts* parts);
+runtime::Task<s3client::Outcome<proto::Lifecycle>> lifecycle_there(const LinkContext* parts);
 // False also if the key pair may not know.
-runtime::Task<s3client::Outcome<bool>> encrypts_by_default(const LinkParts* parts);
+runtime::Task<s3client::Outcome<bool>> encrypts_by_default(const LinkContext* parts);
 
 }  // namespace hamster::transfer::other_store

@@ -28,7 +28,7 @@ struct VersionHere {
 };
 struct VersionThere {
     s3client::ListedVersion listed = {};
-    std::optional<s3client::Described> described = {};
+    std::optional<s3client::VersionInfo> described = {};
     bool is_matched = false;
 };
 // Newest first.
@@ -47,9 +47,9 @@ struct KeysOfPage {
 };
 
 // What the keys of one page are judged by.
-struct Yardstick {
-    const LinkParts* parts = nullptr;
-    LinkTerms terms = {};
+struct ComparisonRules {
+    const LinkContext* parts = nullptr;
+    LinkRules terms = {};
     proto::Lifecycle lifecycle = {};  // there
 };
 
@@ -60,9 +60,9 @@ bool has_rule_for(const proto::Replication& rules, std::uint64_t link, std::stri
 }
 
 // Both sides are read to the end of a key, but never more than kMostVersionsOfKey + 1 of one.
-Result<void> read_keys_here(const meta::View& view, const Yardstick& by, const std::string& after,
-                            KeysOfPage* out) {
-    const LinkParts& parts = *by.parts;
+Result<void> read_keys_here(const meta::View& view, const ComparisonRules& by,
+                            const std::string& after, KeysOfPage* out) {
+    const LinkContext& parts = *by.parts;
     meta::ListQuery query;
     query.after = after;
     query.limit = kComparedAtOnce;
@@ -81,13 +81,13 @@ Result<void> read_keys_here(const meta::View& view, const Yardstick& by, const s
                 key = entry.key;
                 out->keys[key].has_rule = has_rule_for(by.terms.rules(), parts.link, key);
                 TRY_ASSIGN(const auto rows,
-                           meta::owed_of_key(view, parts.link, key, kMostVersionsOfKey));
+                           meta::pending_of_key(view, parts.link, key, kMostVersionsOfKey));
                 owed.clear();
-                for (const meta::OwedEntry& row : rows) owed.insert(row.place);
+                for (const meta::PendingEntry& row : rows) owed.insert(row.place);
             }
             ++count;
             marker = meta::marker_of(entry);
-            const Outcome<> shown = by.terms.show_protection(view, &entry.version);
+            const Outcome<> shown = by.terms.set_effective_protection(view, &entry.version);
             if (!shown) return fail(Code::kUnavailable, shown.error().message);
             entry.version.clear_parts();
             out->keys[key].here.push_back({.version = entry.version,
@@ -99,7 +99,7 @@ Result<void> read_keys_here(const meta::View& view, const Yardstick& by, const s
     }
 }
 
-Task<Outcome<>> read_keys_there(const LinkParts* parts, std::string after, KeysOfPage* out) {
+Task<Outcome<>> read_keys_there(const LinkContext* parts, std::string after, KeysOfPage* out) {
     s3client::Listing listing{.bucket = parts->remote_bucket,
                               .after = {.key = std::move(after)},
                               .limit = kComparedAtOnce + 1};
@@ -170,9 +170,9 @@ std::vector<std::size_t> match_copies(std::uint64_t link, KeySides* sides) {
 }
 
 // Without what such stores change, whichever side it is of.
-SeenVersion seen_at_any_store(const proto::Version& version) {
-    SeenVersion seen = seen_in_full(version);
-    see_protection(version, &seen);
+ObservedVersion seen_at_any_store(const proto::Version& version) {
+    ObservedVersion seen = observed_in_full(version);
+    add_protection(version, &seen);
     seen.content_type = version.headers().content_type();  // each has its own default
     // Some drop a header without a value, and some keep whole seconds.
     if (seen.user_metadata) {
@@ -185,7 +185,7 @@ SeenVersion seen_at_any_store(const proto::Version& version) {
 }
 
 // Of a version whose copy is not listed. A listing can be wrong, so HEAD is asked too.
-Task<Outcome<Difference>> judge_unlisted(const Yardstick* by, std::string key,
+Task<Outcome<Difference>> judge_unlisted(const ComparisonRules* by, std::string key,
                                          const proto::Version* here, RemoteExpiry expiry) {
     using Kind = Difference::Kind;
     const proto::Copy* const noted = meta::copy_of(*here, by->parts->link);
@@ -205,7 +205,7 @@ Task<Outcome<Difference>> judge_unlisted(const Yardstick* by, std::string key,
         const auto described = co_await describe_there(by->parts, std::move(name));
         if (!described && described.error().status != 400)
             co_return std::unexpected(described.error());
-        const std::optional<s3client::Described> there = described.value_or(std::nullopt);
+        const std::optional<s3client::VersionInfo> there = described.value_or(std::nullopt);
         if (there && mark_in(there->version) == mark_of(*here)) {
             co_return Difference{.kind = Kind::kUnchecked,
                                  .text = "the remote has it, but leaves it out of its listing"};
@@ -215,7 +215,7 @@ Task<Outcome<Difference>> judge_unlisted(const Yardstick* by, std::string key,
 }
 
 // Reads the last byte: a store that has lost an object may still answer a HEAD.
-Task<Outcome<Difference>> probe_bytes(const LinkParts* parts, s3client::VersionName name,
+Task<Outcome<Difference>> probe_bytes(const LinkContext* parts, s3client::VersionName name,
                                       std::uint64_t size) {
     if (size == 0) co_return Difference{};
     s3client::Call call = s3client::call_for("GET", name);
@@ -232,7 +232,7 @@ Task<Outcome<Difference>> probe_bytes(const LinkParts* parts, s3client::VersionN
             answer.error().text())};
 }
 
-Difference access_unknown(const LinkTerms& terms, const s3client::Failure& failure,
+Difference access_unknown(const LinkRules& terms, const s3client::Failure& failure,
                           std::string_view permissions) {
     return {
         .kind = Difference::Kind::kUnchecked,
@@ -241,9 +241,9 @@ Difference access_unknown(const LinkTerms& terms, const s3client::Failure& failu
 }
 
 // Empty text: there is nothing to say.
-Task<Outcome<Difference>> judge_copy(const Yardstick* by, const proto::Version* here,
+Task<Outcome<Difference>> judge_copy(const ComparisonRules* by, const proto::Version* here,
                                      const VersionThere* copy) {
-    const LinkParts* const parts = by->parts;
+    const LinkContext* const parts = by->parts;
     const std::uint64_t now_ms = parts->context->world->clock.unix_ms();
     if (!copy->described)
         co_return by->terms.explain(
@@ -259,7 +259,7 @@ Task<Outcome<Difference>> judge_copy(const Yardstick* by, const proto::Version* 
     }
     Outcome<proto::Acl> acl;
     if (!by->terms.accepts(Acceptable::kAccess)) acl = co_await acl_there(parts, name);
-    if (!acl && acl.error().is_passing()) co_return std::unexpected(acl.error());
+    if (!acl && acl.error().is_transient()) co_return std::unexpected(acl.error());
     if (acl) *there.mutable_acl() = *acl;
     const VersionComparison found =
         compare_with_copy(*here, copy->listed, there, now_ms, by->terms);
@@ -277,7 +277,7 @@ bool serves_the_same(const proto::Version& here, const VersionThere& there) {
 }
 
 // Whether the remote should not serve the newest version of a key that has none here.
-Task<Outcome<bool>> is_extra_there(const Yardstick* by, s3client::ListedVersion top) {
+Task<Outcome<bool>> is_extra_there(const ComparisonRules* by, s3client::ListedVersion top) {
     proto::Version there;
     there.set_delete_marker(top.is_marker);
     there.set_size(top.size);
@@ -286,9 +286,10 @@ Task<Outcome<bool>> is_extra_there(const Yardstick* by, s3client::ListedVersion 
     // A rule here may have expired it by its tags, or by its date here, which is in its mark.
     const s3client::VersionName name{by->parts->remote_bucket, top.key, id_there(top)};
     const auto described = co_await describe_there(by->parts, name);
-    if (!described && described.error().is_passing()) co_return std::unexpected(described.error());
-    const s3client::Described shown =
-        described.value_or(std::nullopt).value_or(s3client::Described{});
+    if (!described && described.error().is_transient())
+        co_return std::unexpected(described.error());
+    const s3client::VersionInfo shown =
+        described.value_or(std::nullopt).value_or(s3client::VersionInfo{});
     if (const auto id = base::VersionId::from_hex(mark_in(shown.version)))
         there.set_modified_ms(
             by->parts->context->metadata->here().shown_date(meta::uuid_ms(id->view())));
@@ -300,8 +301,9 @@ Task<Outcome<bool>> is_extra_there(const Yardstick* by, s3client::ListedVersion 
 }
 
 // `copies`: of match_copies().
-Task<Outcome<>> judge_versions_here(const Yardstick* by, std::string key, const KeySides* sides,
-                                    std::vector<std::size_t> copies, ComparedPage* page) {
+Task<Outcome<>> judge_versions_here(const ComparisonRules* by, std::string key,
+                                    const KeySides* sides, std::vector<std::size_t> copies,
+                                    ComparedPage* page) {
     RemoteExpiry expiry{.rules = &by->lifecycle, .is_key_empty = sides->there.empty()};
     std::size_t above = 0;
     for (std::size_t at = 0; at < copies.size(); ++at) {
@@ -332,10 +334,10 @@ Task<Outcome<>> judge_versions_here(const Yardstick* by, std::string key, const 
     co_return Outcome<>();
 }
 
-Task<Outcome<>> compare_key(const Yardstick* by, std::string key, KeySides* sides,
+Task<Outcome<>> compare_key(const ComparisonRules* by, std::string key, KeySides* sides,
                             ComparedPage* page) {
     using Kind = Difference::Kind;
-    const LinkParts* const parts = by->parts;
+    const LinkContext* const parts = by->parts;
     if (std::max(sides->here.size(), sides->there.size()) > kMostVersionsOfKey) {
         page->differences.push_back(
             {.kind = sides->has_rule ? Kind::kUnchecked : Kind::kKept,
@@ -372,7 +374,7 @@ Task<Outcome<>> compare_key(const Yardstick* by, std::string key, KeySides* side
     co_return Outcome<>();
 }
 
-Task<Outcome<>> note_unreadable(const Yardstick* by, KeysOfPage* sides) {
+Task<Outcome<>> note_unreadable(const ComparisonRules* by, KeysOfPage* sides) {
     std::vector<reconcile::VersionPlace> places;
     std::vector<VersionHere*> versions;
     for (auto& [key, one] : sides->keys) {
@@ -386,10 +388,10 @@ Task<Outcome<>> note_unreadable(const Yardstick* by, KeysOfPage* sides) {
     co_return Outcome<>();
 }
 
-Task<Outcome<>> judge_bucket_there(const Yardstick* by, ComparedPage* page) {
+Task<Outcome<>> judge_bucket_there(const ComparisonRules* by, ComparedPage* page) {
     if (by->terms.accepts(Acceptable::kAccess)) co_return Outcome<>();
     const auto open = co_await access_there(by->parts);
-    if (!open && open.error().is_passing()) co_return std::unexpected(open.error());
+    if (!open && open.error().is_transient()) co_return std::unexpected(open.error());
     if (open) {
         by->terms.compare_access(*open, page);
     } else {
@@ -404,9 +406,9 @@ Task<Outcome<>> judge_bucket_there(const Yardstick* by, ComparedPage* page) {
 VersionComparison compare_with_copy(const proto::Version& here,
                                     const s3client::ListedVersion& listed,
                                     const std::optional<proto::Version>& shown,
-                                    std::uint64_t now_ms, const LinkTerms& terms) {
-    SeenVersion original = seen_at_any_store(here);
-    SeenVersion copy = shown ? seen_at_any_store(*shown) : seen_in_listing(listed);
+                                    std::uint64_t now_ms, const LinkRules& terms) {
+    ObservedVersion original = seen_at_any_store(here);
+    ObservedVersion copy = shown ? seen_at_any_store(*shown) : observed_in_listing(listed);
     // Such a store makes these itself, writes them in its own way, or drops them.
     original.modified_ms.reset();
     original.storage_class.reset();
@@ -417,23 +419,23 @@ VersionComparison compare_with_copy(const proto::Version& here,
     if (here.has_origin() || (shown && shown->has_encryption())) original.etag.reset();
     // A retention that has ended cannot be sent.
     if (!is_retained(here, now_ms)) {
-        original.retention = SeenVersion::Retention{};
+        original.retention = ObservedVersion::Retention{};
         if (shown && !is_retained(*shown, now_ms)) copy.retention = original.retention;
     }
     return terms.compare(std::move(original), std::move(copy));
 }
 
-Task<Outcome<ComparedPage>> compare_page(const LinkParts* parts, std::string after) {
+Task<Outcome<ComparedPage>> compare_page(const LinkContext* parts, std::string after) {
     const auto key = base::hex_decode(after);
     if (!key)
         co_return std::unexpected(
             s3client::Failure{.message = "the comparison cannot go on there. Begin it again"});
     KeysOfPage sides;
-    Yardstick by{parts};
+    ComparisonRules by{parts};
     {
         const auto view = co_await parts->context->metadata->view();
         if (!view) co_return failure_here(view.error());
-        CO_TRY_ASSIGN(by.terms, LinkTerms::read(*view, *parts, LinkTerms::For::kComparing));
+        CO_TRY_ASSIGN(by.terms, LinkRules::read(*view, *parts, LinkRules::For::kComparing));
         const auto read = read_keys_here(*view, by, *key, &sides);
         if (!read) co_return failure_here(read.error());
     }

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "s3/ops/encryption.h"
 
 namespace hamster::transfer::other_store {
@@ -26,12 +26,13 @@ bool can_send_checksum(const proto::Version& version) {
 
 }  // namespace
 
-Offer::Offer(const proto::Version* whole, Refusals* refusals, bool is_sealed_there)
+UploadFeatures::UploadFeatures(const proto::Version* whole, Refusals* refusals,
+                               bool is_sealed_there)
     : whole_(whole), refusals_(refusals), is_sealed_there_(is_sealed_there) {
     leave_out_refused();
 }
 
-void Offer::leave_out_refused() {
+void UploadFeatures::leave_out_refused() {
     for (const Extra extra :
          {Extra::kChecksum, Extra::kStorageClass, Extra::kKeyName, Extra::kEncryption}) {
         const auto known = refusals_->find(name_of(extra));
@@ -40,7 +41,7 @@ void Offer::leave_out_refused() {
     }
 }
 
-std::set<Offer::Extra> Offer::offered() const {
+std::set<UploadFeatures::Extra> UploadFeatures::offered() const {
     std::set<Extra> all;
     const auto add = [&](Extra extra, bool has_it) {
         if (has_it && !left_out_.contains(extra)) all.insert(extra);
@@ -56,7 +57,7 @@ std::set<Offer::Extra> Offer::offered() const {
     return all;
 }
 
-std::string Offer::name_of(Extra extra) const {
+std::string UploadFeatures::name_of(Extra extra) const {
     if (extra == Extra::kChecksum) {
         return fmt::format("checksum {} {}", static_cast<int>(whole_->checksum().algorithm()),
                            whole_->multipart());
@@ -67,7 +68,7 @@ std::string Offer::name_of(Extra extra) const {
     return extra == Extra::kTags ? "tags" : "encryption";
 }
 
-proto::Version Offer::version() const {
+proto::Version UploadFeatures::version() const {
     const std::set<Extra> has = offered();
     proto::Version version = *whole_;
     if (!has.contains(Extra::kChecksum)) version.clear_checksum();
@@ -79,12 +80,12 @@ proto::Version Offer::version() const {
     return version;
 }
 
-std::string Offer::why_plain() const {
+std::string UploadFeatures::why_plain() const {
     const auto found = left_out_.find(Extra::kEncryption);
     return found == left_out_.end() || whole_->size() == 0 ? "" : found->second;
 }
 
-bool Offer::is_named(Extra extra, const s3client::Failure& failure) {
+bool UploadFeatures::is_named(Extra extra, const s3client::Failure& failure) {
     const std::string said = base::lower_case(failure.code + " " + failure.message);
     if (extra == Extra::kChecksum) return said.contains("checksum");
     if (extra == Extra::kStorageClass) return said.contains("storage") && said.contains("class");
@@ -92,9 +93,9 @@ bool Offer::is_named(Extra extra, const s3client::Failure& failure) {
     return said.contains("kms") || said.contains("encrypt");
 }
 
-bool Offer::lessen(const s3client::Failure& failure) {
+bool UploadFeatures::drop_refused_feature(const s3client::Failure& failure) {
     // Damage on the way says nothing about the store.
-    if (failure.is_passing() || failure.code == "BadDigest" || failure.code.contains("Throttl"))
+    if (failure.is_transient() || failure.code == "BadDigest" || failure.code.contains("Throttl"))
         return false;
     const std::set<Extra> has = offered();
     auto blamed = std::ranges::find_if(has, [&](Extra one) { return is_named(one, failure); });
@@ -113,7 +114,7 @@ bool Offer::lessen(const s3client::Failure& failure) {
     return true;
 }
 
-void Offer::note_taken() {
+void UploadFeatures::note_taken() {
     if (last_) (*refusals_)[name_of(*last_)] = left_out_[*last_];
 }
 

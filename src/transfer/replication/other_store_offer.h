@@ -10,11 +10,11 @@
 #include <set>
 #include <string>
 
-#include "s3client/answers.h"
+#include "s3client/responses.h"
 
 namespace hamster::transfer::other_store {
 
-class Offer {
+class UploadFeatures {
   public:
     // The features that the store has refused lately, with its error messages. Later uploads omit
     // them at once, so that their bytes are not sent in vain.
@@ -22,14 +22,14 @@ class Offer {
 
     // Both pointees must outlive it. `is_sealed_there` says that the remote bucket has default
     // encryption, maybe with a better key than a request would get.
-    Offer(const proto::Version* whole, Refusals* refusals, bool is_sealed_there);
+    UploadFeatures(const proto::Version* whole, Refusals* refusals, bool is_sealed_there);
 
     [[nodiscard]] proto::Version version() const;
     // Why it would be stored without its encryption; empty: it would not.
     [[nodiscard]] std::string why_plain() const;
     // Drops a feature in response to `failure`. Returns false if the failure is not about any of
     // them.
-    bool lessen(const s3client::Failure& failure);
+    bool drop_refused_feature(const s3client::Failure& failure);
     void note_taken();
 
   private:

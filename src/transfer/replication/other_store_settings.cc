@@ -14,7 +14,7 @@ using s3client::Outcome;
 namespace {
 
 // Empty: it is not set.
-Task<Outcome<std::string>> document_there(const LinkParts* parts, std::string subresource,
+Task<Outcome<std::string>> document_there(const LinkContext* parts, std::string subresource,
                                           s3client::VersionName name = {}) {
     s3client::Call call{.bucket = parts->remote_bucket, .key = name.key};
     call.query.push_back({std::move(subresource), "", false});
@@ -72,12 +72,12 @@ proto::Lifecycle lifecycle_in_document(const std::string& body) {
 
 }  // namespace
 
-Task<Outcome<proto::Acl>> acl_there(const LinkParts* parts, s3client::VersionName name) {
+Task<Outcome<proto::Acl>> acl_there(const LinkContext* parts, s3client::VersionName name) {
     CO_TRY_ASSIGN(const auto document, co_await document_there(parts, "acl", std::move(name)));
     co_return acl_in_document(document);
 }
 
-Task<Outcome<proto::OpenAccess>> access_there(const LinkParts* parts) {
+Task<Outcome<proto::OpenAccess>> access_there(const LinkContext* parts) {
     CO_TRY_ASSIGN(const auto policy, co_await document_there(parts, "policy"));
     CO_TRY_ASSIGN(const auto acl, co_await acl_there(parts, s3client::VersionName()));
     auto open = s3::ops::open_access_in(policy, acl);
@@ -85,15 +85,15 @@ Task<Outcome<proto::OpenAccess>> access_there(const LinkParts* parts) {
     co_return std::move(*open);
 }
 
-Task<Outcome<proto::Lifecycle>> lifecycle_there(const LinkParts* parts) {
+Task<Outcome<proto::Lifecycle>> lifecycle_there(const LinkContext* parts) {
     const auto document = co_await document_there(parts, "lifecycle");
-    if (!document && document.error().is_passing()) co_return std::unexpected(document.error());
+    if (!document && document.error().is_transient()) co_return std::unexpected(document.error());
     co_return lifecycle_in_document(document.value_or(""));
 }
 
-Task<Outcome<bool>> encrypts_by_default(const LinkParts* parts) {
+Task<Outcome<bool>> encrypts_by_default(const LinkContext* parts) {
     const auto document = co_await document_there(parts, "encryption");
-    if (!document && document.error().is_passing()) co_return std::unexpected(document.error());
+    if (!document && document.error().is_transient()) co_return std::unexpected(document.error());
     co_return document && document->contains("<SSEAlgorithm>");
 }
 

@@ -21,7 +21,7 @@ constexpr std::string_view kNullMark = "null-";
 
 // What the remote has of a key, above the newest copy of a version that is older than ours.
 struct Above {
-    Spot spot = {};
+    RemotePosition spot = {};
     std::string floor = {};  // the place of that older version; empty: there is none
     // Their ids, newest first. Only those below every copy of a newer version.
     std::vector<std::string> markers = {};
@@ -31,7 +31,7 @@ struct Marked {
     std::string place = {};  // empty: not known
     bool is_here = false;
 };
-Result<Marked> marked_version(const LinkParts& parts, const std::string& key,
+Result<Marked> marked_version(const LinkContext& parts, const std::string& key,
                               std::string_view mark) {
     if (mark.empty()) return Marked{};
     const bool is_null = mark.starts_with(kNullMark);
@@ -47,9 +47,9 @@ Result<Marked> marked_version(const LinkParts& parts, const std::string& key,
 }
 
 // An entry there stands for another version of the key. False: nothing below it matters.
-bool take_other_version(const Marked& other, const Shipment& shipment, Above* above) {
+bool take_other_version(const Marked& other, const OutgoingVersion& outgoing, Above* above) {
     if (other.place.empty()) return true;
-    if (other.place < meta::place_of(shipment.version)) {
+    if (other.place < meta::place_of(outgoing.version)) {
         above->floor = other.place;
         return false;
     }
@@ -61,70 +61,71 @@ bool take_other_version(const Marked& other, const Shipment& shipment, Above* ab
 }
 
 // False: nothing below this entry matters.
-Task<Outcome<bool>> look_at_entry(const LinkParts* parts, const Shipment* shipment,
+Task<Outcome<bool>> look_at_entry(const LinkContext* parts, const OutgoingVersion* outgoing,
                                   s3client::ListedVersion listed, Above* above) {
-    if (is_original_of(shipment->version, listed)) {
+    if (is_original_of(outgoing->version, listed)) {
         above->spot.found = id_there(listed);
         co_return false;
     }
     const auto namesake = meta::named_version(parts->context->metadata->here(), parts->bucket,
-                                              shipment->key, meta::name_of_origin(listed.id));
+                                              outgoing->key, meta::name_of_origin(listed.id));
     if (!namesake) co_return failure_here(namesake.error());
     if (*namesake && is_original_of(**namesake, listed)) {
-        co_return take_other_version({meta::place_of(**namesake), true}, *shipment, above);
+        co_return take_other_version({meta::place_of(**namesake), true}, *outgoing, above);
     }
     if (listed.is_marker) {
         above->markers.push_back(id_there(listed));
         co_return true;
     }
-    s3client::VersionName name{parts->remote_bucket, shipment->key, id_there(listed)};
+    s3client::VersionName name{parts->remote_bucket, outgoing->key, id_there(listed)};
     const auto described = co_await describe_there(parts, std::move(name));
     // Such as a version under the key of a client: no copy of ours.
     if (!described && described.error().status == 400) co_return true;
     CO_TRY(described);
-    const std::optional<s3client::Described>& there = *described;
+    const std::optional<s3client::VersionInfo>& there = *described;
     if (!there) co_return true;
     const std::string mark = mark_in(there->version);
-    if (mark == mark_of(shipment->version) && listed.size == shipment->version.size()) {
+    if (mark == mark_of(outgoing->version) && listed.size == outgoing->version.size()) {
         above->spot.found = id_there(listed);
         co_return false;
     }
-    const auto marked = marked_version(*parts, shipment->key, mark);
+    const auto marked = marked_version(*parts, outgoing->key, mark);
     if (!marked) co_return failure_here(marked.error());
-    co_return take_other_version(*marked, *shipment, above);
+    co_return take_other_version(*marked, *outgoing, above);
 }
 
 // MinIO lists nothing of `a/b` while there is an object `a`. But it shows the newest version.
-Task<Outcome<>> look_at_hidden(const LinkParts* parts, const Shipment* shipment, Above* above) {
-    s3client::Call call{.method = "HEAD", .bucket = parts->remote_bucket, .key = shipment->key};
+Task<Outcome<>> look_at_hidden(const LinkContext* parts, const OutgoingVersion* outgoing,
+                               Above* above) {
+    s3client::Call call{.method = "HEAD", .bucket = parts->remote_bucket, .key = outgoing->key};
     const auto answer = co_await parts->client->ask(std::move(call));
-    if (!answer && !answer.error().is_passing()) co_return Outcome<>();
+    if (!answer && !answer.error().is_transient()) co_return Outcome<>();
     CO_TRY(answer);
     s3client::ListedVersion newest{
-        .key = shipment->key,
+        .key = outgoing->key,
         .id = s3client::one_line(answer->head.find("x-amz-version-id").value_or("")),
         .etag = s3client::one_line(answer->head.find("etag").value_or("")),
         .size = base::parse_u64(answer->head.find("content-length").value_or("")).value_or(0)};
     std::erase(newest.etag, '"');
-    CO_TRY(co_await look_at_entry(parts, shipment, std::move(newest), above));
+    CO_TRY(co_await look_at_entry(parts, outgoing, std::move(newest), above));
     co_return Outcome<>();
 }
 
-Task<Outcome<Above>> look_from_above(const LinkParts* parts, const Shipment* shipment) {
+Task<Outcome<Above>> look_from_above(const LinkContext* parts, const OutgoingVersion* outgoing) {
     Above above;
     // The key comes first of all that begin with it, and mostly its newest version tells enough.
-    s3client::Listing listing{.bucket = parts->remote_bucket, .prefix = shipment->key, .limit = 16};
+    s3client::Listing listing{.bucket = parts->remote_bucket, .prefix = outgoing->key, .limit = 16};
     for (std::size_t seen = 0; seen < kMostVersionsOfKey; seen += listing.limit) {
         CO_TRY_ASSIGN(const auto page, co_await s3client::list_versions(parts->client, listing));
         const bool lists_none =
-            seen == 0 && (page.versions.empty() || page.versions.front().key != shipment->key);
-        if (lists_none && shipment->may_be_there && shipment->key.contains('/')) {
-            CO_TRY(co_await look_at_hidden(parts, shipment, &above));
+            seen == 0 && (page.versions.empty() || page.versions.front().key != outgoing->key);
+        if (lists_none && outgoing->may_be_there && outgoing->key.contains('/')) {
+            CO_TRY(co_await look_at_hidden(parts, outgoing, &above));
         }
         for (const s3client::ListedVersion& listed : page.versions) {
-            if (listed.key != shipment->key) co_return above;
+            if (listed.key != outgoing->key) co_return above;
             CO_TRY_ASSIGN(const auto goes_on,
-                          co_await look_at_entry(parts, shipment, listed, &above));
+                          co_await look_at_entry(parts, outgoing, listed, &above));
             if (!goes_on) co_return above;
         }
         if (!page.is_truncated) co_return above;
@@ -140,10 +141,10 @@ Task<Outcome<Above>> look_from_above(const LinkParts* parts, const Shipment* shi
 // Goes through the markers here, newest first, and tells which of those there are theirs.
 class MarkerCount {
   public:
-    MarkerCount(const LinkParts* parts, const Shipment* shipment, const Above* above,
+    MarkerCount(const LinkContext* parts, const OutgoingVersion* outgoing, const Above* above,
                 std::set<std::string> waiting)
         : link_(parts->link),
-          own_(&shipment->version),
+          own_(&outgoing->version),
           above_(above),
           waiting_(std::move(waiting)),
           to_(above->markers.size()),
@@ -174,7 +175,7 @@ class MarkerCount {
         return is_newer;
     }
 
-    [[nodiscard]] Spot spot() const {
+    [[nodiscard]] RemotePosition spot() const {
         if (own_->delete_marker() && to_ > from_ + unsettled_) {
             return {.found = above_->markers[to_ - unsettled_ - 1]};
         }
@@ -193,26 +194,26 @@ class MarkerCount {
     bool is_overtaken_;
 };
 
-Result<Spot> spot_among_markers(const meta::View& view, const LinkParts& parts,
-                                const Shipment& shipment, const Above& above) {
+Result<RemotePosition> spot_among_markers(const meta::View& view, const LinkContext& parts,
+                                          const OutgoingVersion& outgoing, const Above& above) {
     TRY_ASSIGN(const auto owed,
-               meta::owed_of_key(view, parts.link, shipment.key, kMostVersionsOfKey));
+               meta::pending_of_key(view, parts.link, outgoing.key, kMostVersionsOfKey));
     std::set<std::string> waiting;
-    for (const meta::OwedEntry& entry : owed) {
+    for (const meta::PendingEntry& entry : owed) {
         if (entry.owed.failure().empty()) waiting.insert(entry.place);
     }
-    MarkerCount count(&parts, &shipment, &above, std::move(waiting));
+    MarkerCount count(&parts, &outgoing, &above, std::move(waiting));
     meta::ListQuery query;
-    query.prefix = shipment.key;
+    query.prefix = outgoing.key;
     query.limit = 32;
     std::optional<base::VersionId> after;
     for (;;) {
         TRY_ASSIGN(const auto page, view.list_versions(parts.bucket, query, after));
         for (const meta::VersionEntry& entry : page.entries) {
-            if (entry.key != shipment.key || !count.take(entry.version)) return count.spot();
+            if (entry.key != outgoing.key || !count.take(entry.version)) return count.spot();
         }
         if (!page.truncated || page.entries.empty()) return count.spot();
-        query.after = shipment.key;
+        query.after = outgoing.key;
         after = meta::marker_of(page.entries.back());
     }
 }
@@ -240,14 +241,14 @@ std::string mark_in(const proto::Version& there) {
     return {};
 }
 
-Task<Outcome<std::optional<s3client::Described>>> describe_there(const LinkParts* parts,
-                                                                 s3client::VersionName name) {
+Task<Outcome<std::optional<s3client::VersionInfo>>> describe_there(const LinkContext* parts,
+                                                                   s3client::VersionName name) {
     s3client::Call call = s3client::call_for("HEAD", name);
     call.headers.clear();  // a checksum may need rights for the key of the bucket
     const auto answer = co_await parts->client->ask(std::move(call));
     if (!answer && answer.error().status == 404) co_return std::nullopt;
     CO_TRY(answer);
-    CO_TRY_ASSIGN(s3client::Described described, s3client::described_in(answer->head));
+    CO_TRY_ASSIGN(s3client::VersionInfo described, s3client::parse_version_info(answer->head));
     // The mark may be what has made the metadata longer than we would store it.
     const auto mark = answer->head.find(fmt::format("x-amz-meta-{}", kMarkName));
     if (mark && mark_in(described.version).empty()) {
@@ -258,17 +259,18 @@ Task<Outcome<std::optional<s3client::Described>>> describe_there(const LinkParts
     co_return described;
 }
 
-Task<Outcome<Spot>> find_spot(const LinkParts* parts, const Shipment* shipment) {
-    CO_TRY_ASSIGN(auto above, co_await look_from_above(parts, shipment));
+Task<Outcome<RemotePosition>> find_remote_position(const LinkContext* parts,
+                                                   const OutgoingVersion* outgoing) {
+    CO_TRY_ASSIGN(auto above, co_await look_from_above(parts, outgoing));
     above.spot.hides_nothing = above.floor.empty();
     if (!above.spot.found.empty() || above.markers.empty()) co_return above.spot;
-    const proto::Copy* copy = meta::copy_of(shipment->version, parts->link);
+    const proto::Copy* copy = meta::copy_of(outgoing->version, parts->link);
     if (copy != nullptr && std::ranges::count(above.markers, copy->remote_version()) > 0) {
-        co_return Spot{.found = copy->remote_version()};
+        co_return RemotePosition{.found = copy->remote_version()};
     }
     const auto view = co_await parts->context->metadata->view();
     if (!view) co_return failure_here(view.error());
-    const auto spot = spot_among_markers(*view, *parts, *shipment, above);
+    const auto spot = spot_among_markers(*view, *parts, *outgoing, above);
     if (!spot) co_return failure_here(spot.error());
     co_return *spot;
 }

@@ -71,20 +71,20 @@ TEST(OtherStore, AnOfferLosesOnlyWhatTheStoreMinds) {
     whole.mutable_checksum()->set_value("1234");
     whole.mutable_encryption()->set_kind(proto::Encryption::KMS);
     whole.mutable_encryption()->set_key_id("alias/team");
-    other_store::Offer::Refusals refusals;
-    other_store::Offer offer(&whole, &refusals, false);
-    EXPECT_FALSE(offer.lessen({.status = 503, .message = "KMS is down"}));
-    EXPECT_FALSE(offer.lessen({.status = 403, .code = "AccessDenied"}));
+    other_store::UploadFeatures::Refusals refusals;
+    other_store::UploadFeatures offer(&whole, &refusals, false);
+    EXPECT_FALSE(offer.drop_refused_feature({.status = 503, .message = "KMS is down"}));
+    EXPECT_FALSE(offer.drop_refused_feature({.status = 403, .code = "AccessDenied"}));
     while (!offer.version().encryption().key_id().empty()) {
-        ASSERT_TRUE(offer.lessen({.status = 400, .code = "InvalidArgument"}));
+        ASSERT_TRUE(offer.drop_refused_feature({.status = 400, .code = "InvalidArgument"}));
     }
     EXPECT_TRUE(offer.version().has_checksum());
     offer.note_taken();
 
-    other_store::Offer next(&whole, &refusals, false);
+    other_store::UploadFeatures next(&whole, &refusals, false);
     EXPECT_EQ(next.version().encryption().kind(), proto::Encryption::AES256);
     EXPECT_EQ(next.why_plain(), "");
-    ASSERT_TRUE(next.lessen({.status = 501, .message = "no encryption"}));
+    ASSERT_TRUE(next.drop_refused_feature({.status = 501, .message = "no encryption"}));
     EXPECT_TRUE(next.why_plain().contains("no encryption"));
 }
 

@@ -21,15 +21,15 @@ class DestinationInTurn final : public Destination {
         : real_(std::move(real)), turns_(turns), job_(job) {}
 
     [[nodiscard]] bool is_hamster() const override { return real_->is_hamster(); }
-    [[nodiscard]] const std::string& epoch() const override { return real_->epoch(); }
+    [[nodiscard]] const std::string& fingerprint() const override { return real_->fingerprint(); }
     [[nodiscard]] bool went_back() const override { return real_->went_back(); }
     Task<s3client::Outcome<ComparedPage>> compare(std::string after) override {
         return real_->compare(std::move(after));
     }
-    Task<s3client::Outcome<Arrival>> send(Shipment shipment) override {
+    Task<s3client::Outcome<SendResult>> send(OutgoingVersion outgoing) override {
         co_await turns_->acquire(1);
-        s3client::Outcome<Arrival> sent = std::unexpected(s3client::Failure{});
-        if (job_->goes_on()) sent = co_await real_->send(std::move(shipment));
+        s3client::Outcome<SendResult> sent = std::unexpected(s3client::Failure{});
+        if (job_->goes_on()) sent = co_await real_->send(std::move(outgoing));
         turns_->release(1);
         co_return sent;
     }
@@ -47,7 +47,7 @@ SharedClient::SharedClient(const Options& options, proto::Remote remote)
       greetings_(options.parallel),
       sends_(kLinksAtFullSpeed * options.parallel) {}
 
-Task<LinkConnection::Opened> SharedClient::open(LinkParts parts) {
+Task<LinkConnection::Opened> SharedClient::open(LinkContext parts) {
     if (client_ == nullptr) {
         auto made = client_for(*parts.context, remote_);
         if (!made) co_return std::unexpected(s3client::Failure{.message = made.error().context});

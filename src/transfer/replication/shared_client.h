@@ -17,7 +17,7 @@ class SharedClient {
 
     // Opens a destination for LinkConnection, whose sends wait for a free slot. This object must
     // outlive the destination.
-    runtime::Task<LinkConnection::Opened> open(LinkParts parts);
+    runtime::Task<LinkConnection::Opened> open(LinkContext parts);
 
     void join() { ++senders_; }
     // Call it before a sender stops. The last call aborts all requests, and no sender may join

@@ -2,18 +2,18 @@
 
 #include "crypto/digest.h"
 #include "meta/schema/site_versions.h"
-#include "meta/view/following.h"
+#include "meta/view/site_settings.h"
 #include "transfer/replication/local_body.h"
 
 namespace hamster::transfer {
 
-bool is_link_of_site(const LinkParts& parts) {
+bool is_link_of_site(const LinkContext& parts) {
     const auto link =
         meta::link_numbered(parts.context->metadata->here(), parts.link).value_or(std::nullopt);
     return link && link->pairing() != 0;
 }
 
-Result<void> describe_for_site(const LinkParts& parts, const proto::Version& version,
+Result<void> describe_for_site(const LinkContext& parts, const proto::Version& version,
                                proto::ReplicaRequest* request) {
     const meta::View view = parts.context->metadata->here();
     TRY_ASSIGN(*request->mutable_bucket_origin(),
@@ -30,11 +30,12 @@ Result<void> describe_for_site(const LinkParts& parts, const proto::Version& ver
     return {};
 }
 
-runtime::Task<Result<proto::SealedPart>> describe_sealed(LinkParts parts, const Shipment* shipment,
+runtime::Task<Result<proto::SealedPart>> describe_sealed(LinkContext parts,
+                                                         const OutgoingVersion* outgoing,
                                                          objects::ByteRange range,
                                                          std::string* unreadable) {
     parts.throttle = nullptr;  // nothing is sent yet
-    LocalBody body(&parts, shipment, range);
+    LocalBody body(&parts, outgoing, range);
     crypto::Digest md5(crypto::DigestKind::kMd5);
     for (std::uint64_t at = 0; at < body.size().value_or(0);) {
         if (parts.job != nullptr && !parts.job->goes_on()) {

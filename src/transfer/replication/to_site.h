@@ -12,15 +12,16 @@
 namespace hamster::transfer {
 
 // Whether this is the link to a second site. False if it has gone.
-bool is_link_of_site(const LinkParts& parts);
+bool is_link_of_site(const LinkContext& parts);
 // Adds the owner, the ACL, a hash of the lifecycle rules if they created the delete marker, and
 // what is needed to check an SSE-C key.
-Result<void> describe_for_site(const LinkParts& parts, const proto::Version& version,
+Result<void> describe_for_site(const LinkContext& parts, const proto::Version& version,
                                proto::ReplicaRequest* request);
 
 // Describes the SSE-C part at `range`. It reads the stored bytes, because only their MD5 ties them
 // to the request's signature. `unreadable` is set to LocalBody::refusal().
-runtime::Task<Result<proto::SealedPart>> describe_sealed(LinkParts parts, const Shipment* shipment,
+runtime::Task<Result<proto::SealedPart>> describe_sealed(LinkContext parts,
+                                                         const OutgoingVersion* outgoing,
                                                          objects::ByteRange range,
                                                          std::string* unreadable);
 

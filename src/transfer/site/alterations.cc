@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "meta/schema/level.h"
-#include "meta/view/following.h"
 #include "meta/view/links.h"
-#include "transfer/site/errands.h"
+#include "meta/view/site_settings.h"
 #include "transfer/site/pairing.h"
+#include "transfer/site/site_calls.h"
 
 namespace hamster::transfer {
 
@@ -64,9 +64,9 @@ runtime::Task<Result<void>> wait_for_doubts(const Context* context) {
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(context->metadata->here()));
     CO_TRY_ASSIGN(proto::Remote remote, second_site_remote(context->metadata->here()));
     CO_TRY_ASSIGN(const auto answer,
-                  co_await ask_second_site(context, std::move(remote), site.peer()));
+                  co_await call_second_site(context, std::move(remote), site.peer()));
     const std::uint64_t last_ms = last_alteration_ms(answer.remainder());
-    const runtime::Time deadline = context->now() + kSiteAnswersWithin;
+    const runtime::Time deadline = context->now() + kSiteCallTimeout;
     while (context->now() < deadline && !context->is_stopping()) {
         CO_TRY_ASSIGN(const auto news, meta::site_news_of(context->metadata->here()));
         proto::SiteReport report;

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "iam/namesakes.h"
-#include "meta/schema/following.h"
+#include "iam/stale_grants.h"
+#include "meta/schema/site_settings.h"
 #include "s3/auth/principals.h"
-#include "transfer/site/heard.h"
+#include "transfer/site/description_items.h"
 
 namespace hamster::transfer {
 
@@ -17,13 +17,13 @@ namespace {
 
 constexpr std::size_t kBytesOfPass = 8U << 20U;  // and one bucket more
 
-bool is_shared(const Situation& at, const std::string& id) {
+bool is_shared(const SyncInputs& at, const std::string& id) {
     const proto::FollowedMark* const mark = found_in(at.marks, id);
     return mark != nullptr && mark->pairing() == at.site.pairing() && at.here.entities.contains(id);
 }
 
 // While it stays the same, only a change of a bucket or of its owner changes what the rules find.
-std::string circumstances_of(const Situation& at, std::uint32_t level) {
+std::string circumstances_of(const SyncInputs& at, std::uint32_t level) {
     std::string all = fmt::format("{} {} ", level, at.head.was_first());
     all += at.site.pairing() + at.head.state().pairing() + at.wanted.cluster.SerializeAsString() +
            at.here.cluster.SerializeAsString();
@@ -57,9 +57,9 @@ void BucketQueue::settle() {
 
 Result<void> BucketQueue::read_known(const meta::View& view, const std::string& name) {
     Known known;
-    TRY_ASSIGN(const auto heard, meta::heard_item(view, bucket_item_name(name)));
+    TRY_ASSIGN(const auto heard, meta::received_item(view, bucket_item_name(name)));
     Description wanted;
-    if (heard) (void)take_heard(*heard, {}, &wanted);  // a pass names what cannot be read
+    if (heard) (void)add_received_item(*heard, {}, &wanted);  // a pass names what cannot be read
     if (const proto::DescribedBucket* const bucket = found_in(wanted.buckets, name)) {
         known.wanted.emplace().set_name(name);
         known.wanted->set_origin(bucket->origin());
@@ -77,7 +77,7 @@ Result<void> BucketQueue::read_known(const meta::View& view, const std::string& 
     return {};
 }
 
-Result<void> BucketQueue::read_all_known(const meta::View& view, const Situation& at) {
+Result<void> BucketQueue::read_all_known(const meta::View& view, const SyncInputs& at) {
     known_.clear();
     TRY_ASSIGN(std::set<std::string> names, meta::buckets_of_first_site(view));
     for (const auto& [name, id] : at.here.bucket_ids) names.insert(name);
@@ -87,7 +87,7 @@ Result<void> BucketQueue::read_all_known(const meta::View& view, const Situation
     return {};
 }
 
-Result<void> BucketQueue::note_changes(const meta::View& view, const Situation& at) {
+Result<void> BucketQueue::note_changes(const meta::View& view, const SyncInputs& at) {
     // After an error, the next pass must not take the changes for known.
     meta::BucketChanges next = std::exchange(changes_, {});
     TRY_ASSIGN(const auto changed, next.since_last_call(view));
@@ -104,8 +104,8 @@ Result<void> BucketQueue::note_changes(const meta::View& view, const Situation& 
 // Returns the buckets whose policies name a user or role that is about to be created here. The
 // grants to an earlier holder of that name must be removed first, so these buckets cannot be
 // deferred.
-Result<std::set<std::string>> BucketQueue::naming_newcomers(const meta::View& view,
-                                                            const Situation& at) const {
+Result<std::set<std::string>> BucketQueue::buckets_naming_new_principals(
+    const meta::View& view, const SyncInputs& at) const {
     std::vector<const proto::Entity*> newcomers;
     for (const auto& [id, item] : at.wanted.entities) {
         const proto::Described* const here = found_in(at.here.entities, id);
@@ -120,17 +120,17 @@ Result<std::set<std::string>> BucketQueue::naming_newcomers(const meta::View& vi
 }
 
 Result<std::size_t> BucketQueue::add_whole(const meta::View& view, std::uint32_t level,
-                                           const std::string& name, Situation* at) {
+                                           const std::string& name, SyncInputs* at) {
     std::size_t bytes = 0;
     TRY_ASSIGN(const auto stored, view.bucket(name));
     if (stored) {
         TRY_ASSIGN(at->here.buckets[name], described_bucket(view, *stored));
         bytes += at->here.buckets[name].ByteSizeLong();
     }
-    TRY_ASSIGN(const auto heard, meta::heard_item(view, bucket_item_name(name)));
+    TRY_ASSIGN(const auto heard, meta::received_item(view, bucket_item_name(name)));
     if (heard) {
         bytes += heard->ByteSizeLong();
-        std::string why = take_heard(*heard, {}, &at->wanted);
+        std::string why = add_received_item(*heard, {}, &at->wanted);
         if (!why.empty()) at->unread[heard->name()] = std::move(why);
         if (at->wanted.buckets.contains(name)) fit_to_level(&at->wanted.buckets.at(name), level);
     }
@@ -143,7 +143,7 @@ Result<std::size_t> BucketQueue::add_whole(const meta::View& view, std::uint32_t
     return bytes;
 }
 
-Result<void> BucketQueue::add_buckets(const meta::View& view, std::uint32_t level, Situation* at) {
+Result<void> BucketQueue::add_buckets(const meta::View& view, std::uint32_t level, SyncInputs* at) {
     TRY(add_bucket_heads(view, &at->here));
     TRY(note_changes(view, *at));
     const std::string circumstances = bucket_queue::circumstances_of(*at, level);
@@ -158,7 +158,7 @@ Result<void> BucketQueue::add_buckets(const meta::View& view, std::uint32_t leve
     }
 
     compared_.clear();
-    TRY_ASSIGN(const auto urgent, naming_newcomers(view, *at));
+    TRY_ASSIGN(const auto urgent, buckets_naming_new_principals(view, *at));
     for (const std::string& name : urgent) {
         TRY(add_whole(view, level, name, at));
     }
@@ -176,11 +176,11 @@ Result<void> BucketQueue::add_buckets(const meta::View& view, std::uint32_t leve
     is_drained_ = left == 0;
 
     for (const auto& [name, id] : at->here.bucket_ids) {
-        if (!compared_.contains(name)) at->resting.insert(name);
+        if (!compared_.contains(name)) at->deferred_buckets.insert(name);
     }
     for (const auto& [name, known] : known_) {
         if (compared_.contains(name)) continue;
-        at->resting.insert(name);
+        at->deferred_buckets.insert(name);
         if (known.wanted) at->wanted.buckets[name] = *known.wanted;
         for (const proto::Difference& one : known.differences) at->differences[one.subject()] = one;
     }

@@ -1,8 +1,8 @@
 // Chooses the buckets whose settings the second site (the read-only replica) compares with those of
-// the first site in one pass of its job (follower.h). The settings of all buckets together can be
-// far larger than memory. So a pass loads only a few of the buckets that may differ, and the others
-// are deferred: the rules in goal.h leave them unchanged. The queue is kept between passes, and
-// starts with all buckets. Use it from one thread at a time.
+// the first site in one pass of its job (settings_sync_job.h). The settings of all buckets together
+// can be far larger than memory. So a pass loads only a few of the buckets that may differ, and the
+// others are deferred: the rules in target_state.h leave them unchanged. The queue is kept between
+// passes, and starts with all buckets. Use it from one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "meta/view/following.h"
-#include "transfer/site/goal.h"
+#include "meta/view/site_settings.h"
+#include "transfer/site/target_state.h"
 
 namespace hamster::transfer {
 
@@ -23,7 +23,7 @@ class BucketQueue {
     // Adds the buckets of both sites to `at`, which must be complete otherwise. Buckets whose turn
     // it is are added with their settings; the others are listed in `at->resting`. It blocks, so do
     // not call it on an event loop.
-    Result<void> add_buckets(const meta::View& view, std::uint32_t level, Situation* at);
+    Result<void> add_buckets(const meta::View& view, std::uint32_t level, SyncInputs* at);
     // Dequeues the buckets of the last pass. Call it when that pass had nothing to change and has
     // stored its differences.
     void settle();
@@ -38,15 +38,15 @@ class BucketQueue {
         bool has_owner_here = false;
     };
 
-    Result<void> note_changes(const meta::View& view, const Situation& at);
+    Result<void> note_changes(const meta::View& view, const SyncInputs& at);
     Result<void> read_known(const meta::View& view, const std::string& name);
-    Result<void> read_all_known(const meta::View& view, const Situation& at);
+    Result<void> read_all_known(const meta::View& view, const SyncInputs& at);
     void queue(const std::string& name);
     // Adds a bucket with its settings to `at`, and returns the number of bytes added.
     Result<std::size_t> add_whole(const meta::View& view, std::uint32_t level,
-                                  const std::string& name, Situation* at);
-    Result<std::set<std::string>> naming_newcomers(const meta::View& view,
-                                                   const Situation& at) const;
+                                  const std::string& name, SyncInputs* at);
+    Result<std::set<std::string>> buckets_naming_new_principals(const meta::View& view,
+                                                                const SyncInputs& at) const;
 
     meta::BucketChanges changes_;
     std::string circumstances_;  // all else on which the rules for buckets depend

@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/digest.h"
-#include "crypto/sealed_for.h"
-#include "meta/view/batons.h"
+#include "crypto/seal_contexts.h"
 #include "meta/view/feed_targets.h"
-#include "meta/view/following.h"
+#include "meta/view/fencing_tokens.h"
 #include "meta/view/links.h"
+#include "meta/view/site_settings.h"
 #include "meta/view/usage.h"
 
 namespace hamster::transfer {
@@ -34,7 +34,7 @@ Result<void> add_cluster(const meta::View& view, Description* out) {
             std::max({cluster.recovered_ms() + 1, one.at_ms(), one.state_ms()}));
     }
     // What was moved may be an old backup.
-    TRY_ASSIGN(const proto::Baton move, meta::baton_named(view, meta::kBatonOfMove));
+    TRY_ASSIGN(const proto::Baton move, meta::fencing_token_named(view, meta::kMoveFencingToken));
     if (move.value() != 0)
         cluster.set_recovered_ms(std::max(cluster.recovered_ms() + 1, move.noted_ms()));
     TRY_ASSIGN(const auto remotes, meta::remotes(view));
@@ -101,7 +101,7 @@ Result<void> add_entity(const meta::View& view, Entity entity, const crypto::Sec
 }
 
 Result<void> add_keys(const meta::View& view, const crypto::SecretRing& secrets, Description* out) {
-    TRY_ASSIGN(auto keys, view.lasting_credentials());
+    TRY_ASSIGN(auto keys, view.long_term_credentials());
     for (proto::Credential& key : keys) {
         proto::Described& item = out->keys[key.access_key_id()];
         const std::string context = crypto::for_credential(key.access_key_id(), key.user_id());

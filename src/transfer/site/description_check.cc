@@ -126,7 +126,7 @@ bool is_good(const proto::Described& item) {
 }  // namespace
 }  // namespace item_checks
 
-std::string flaw_of(const proto::Described& item) {
+std::string validation_error_of(const proto::Described& item) {
     proto::Described known = item;
     known.DiscardUnknownFields();
     if (known.ByteSizeLong() != item.ByteSizeLong()) {
@@ -137,10 +137,10 @@ std::string flaw_of(const proto::Described& item) {
            "first site, or upgrade this one.";
 }
 
-std::string flaw_of(const proto::DescribedBucket& bucket) {
+std::string validation_error_of(const proto::DescribedBucket& bucket) {
     proto::Described item;
     *item.mutable_bucket() = bucket;
-    return flaw_of(item);
+    return validation_error_of(item);
 }
 
 }  // namespace hamster::transfer

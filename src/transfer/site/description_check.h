@@ -11,7 +11,7 @@
 namespace hamster::transfer {
 
 // Returns a sentence for the operator that says what is wrong; empty if the item is valid.
-std::string flaw_of(const proto::Described& item);
-std::string flaw_of(const proto::DescribedBucket& bucket);
+std::string validation_error_of(const proto::Described& item);
+std::string validation_error_of(const proto::DescribedBucket& bucket);
 
 }  // namespace hamster::transfer

@@ -5,8 +5,8 @@
 #include "base/assert.h"
 #include "crypto/digest.h"
 #include "transfer/site/description_check.h"
-#include "transfer/site/goal.h"
 #include "transfer/site/harmless.h"
+#include "transfer/site/target_state.h"
 
 namespace hamster::transfer {
 namespace {
@@ -14,8 +14,8 @@ namespace {
 constexpr const char* kOwnUser = "id-of-own-user-0";
 
 // It has a user, a key and a bucket, all named "own".
-Situation second_site() {
-    Situation at;
+SyncInputs second_site() {
+    SyncInputs at;
     at.site.set_role(proto::Site::SECOND);
     at.site.set_pairing("id-of-pairing-00");
     at.head.mutable_state()->set_pairing(at.site.pairing());
@@ -47,19 +47,20 @@ void check_unharmed(const Description& before, const Description& after) {
 }
 
 // An item that does not parse removes the entity whose id is its name.
-void hear(const proto::HeardItem& heard, Situation* at) {
+void hear(const proto::HeardItem& heard, SyncInputs* at) {
     proto::Described item;
     if (!item.ParseFromString(heard.item())) {
         at->wanted.entities.erase(heard.name());
-    } else if ((!item.has_cluster() && !item.has_master_key()) || flaw_of(item).empty()) {
+    } else if ((!item.has_cluster() && !item.has_master_key()) ||
+               validation_error_of(item).empty()) {
         at->digests[item_name(item)] = heard.item();
         at->wanted.add(std::move(item));
     }
-    Goal goal(at);
-    check_unharmed(at->here, goal.description);
-    at->here = std::move(goal.description);
-    at->marks = std::move(goal.marks);
-    at->differences = std::move(goal.differences);
+    TargetState target(at);
+    check_unharmed(at->here, target.description);
+    at->here = std::move(target.description);
+    at->marks = std::move(target.marks);
+    at->differences = std::move(target.differences);
     for (auto& [name, bucket] : at->here.buckets) {
         if (const auto* mark = found_in(at->marks, at->here.bucket_ids.at(name))) {
             bucket.set_origin(mark->origin());
@@ -78,7 +79,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         changes.items_size() > kMostItems) {
         return 0;
     }
-    transfer::Situation at = transfer::second_site();
+    transfer::SyncInputs at = transfer::second_site();
     for (const proto::HeardItem& heard : changes.items()) transfer::hear(heard, &at);
     return 0;
 }

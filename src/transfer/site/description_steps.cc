@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/schema/quota.h"
 
 namespace hamster::transfer {
@@ -34,8 +34,8 @@ bool switches_on(const Described& old, const Described& next) {
 
 class Stepper {
   public:
-    Stepper(const Description* now, const Description* goal, const iam::KeyMaker* maker)
-        : now_(now), goal_(goal), maker_(maker) {}
+    Stepper(const Description* now, const Description* target, const iam::KeyMaker* maker)
+        : now_(now), target_(target), maker_(maker) {}
 
     std::vector<DescriptionStep> all() && {
         revoke();
@@ -44,12 +44,12 @@ class Stepper {
         free_names();
         for (const auto kind :
              {Entity::POLICY, Entity::GROUP, Entity::PROVIDER, Entity::ROLE, Entity::USER}) {
-            for (const auto& [id, item] : goal_->entities) {
+            for (const auto& [id, item] : target_->entities) {
                 if (entity_in(item).kind() == kind) change_entity(item);
             }
         }
-        for (const auto& [name, bucket] : goal_->buckets) change_bucket(bucket);
-        for (const auto& [id, key] : goal_->keys) {
+        for (const auto& [name, bucket] : target_->buckets) change_bucket(bucket);
+        for (const auto& [id, key] : target_->keys) {
             if (!is_same_pair(found_in(now_->keys, id), key)) put_key(key);
         }
         for (const auto kind : {Entity::USER, Entity::GROUP, Entity::POLICY}) erase_entities(kind);
@@ -67,7 +67,7 @@ class Stepper {
 
     void revoke() {
         for (const auto& [id, key] : now_->keys) {
-            const Described* const next = found_in(goal_->keys, id);
+            const Described* const next = found_in(target_->keys, id);
             if (!is_same_pair(next, key)) {
                 change(key).mutable_erase_key()->set_access_key_id(id);
             } else if (!are_alike(*next, key)) {
@@ -75,7 +75,7 @@ class Stepper {
             }
         }
         for (const auto& [id, item] : now_->entities) {
-            const Described* const next = found_in(goal_->entities, id);
+            const Described* const next = found_in(target_->entities, id);
             if (next == nullptr || switches_on(item, *next)) continue;
             if (next->entity().disabled() != item.entity().disabled() ||
                 next->entity().stopped_ms() != item.entity().stopped_ms()) {
@@ -101,7 +101,7 @@ class Stepper {
 
     void erase_entities(Entity::Kind kind) {
         for (const auto& [id, item] : now_->entities) {
-            if (entity_in(item).kind() != kind || goal_->entities.contains(id)) continue;
+            if (entity_in(item).kind() != kind || target_->entities.contains(id)) continue;
             if (kind == Entity::USER) {
                 change(item).mutable_erase_user()->set_user_id(id);  // its keys have gone
             } else {
@@ -113,13 +113,14 @@ class Stepper {
     // Two may have swapped their names, or a new one has the name of one that goes last.
     void free_names() {
         std::map<std::string, std::string> takers;
-        for (const auto& [id, item] : goal_->entities) takers[unique_name(entity_in(item))] = id;
+        for (const auto& [id, item] : target_->entities) takers[unique_name(entity_in(item))] = id;
         for (const auto& [id, item] : now_->entities) {
             const Entity& entity = entity_in(item);
             const std::string* const taker = found_in(takers, unique_name(entity));
             const bool goes_first =
                 entity.kind() == Entity::ROLE || entity.kind() == Entity::PROVIDER;
-            if (taker == nullptr || *taker == id || (goes_first && !goal_->entities.contains(id))) {
+            if (taker == nullptr || *taker == id ||
+                (goes_first && !target_->entities.contains(id))) {
                 continue;
             }
             put_entity(item).set_name(spare_name(entity));
@@ -165,14 +166,14 @@ class Stepper {
     }
 
     void change_cluster() {
-        const proto::DescribedCluster& next = goal_->cluster;
+        const proto::DescribedCluster& next = target_->cluster;
         if (!are_alike(now_->cluster.settings(), next.settings())) {
             *add("cluster").mutable_set_cluster_settings()->mutable_settings() = next.settings();
         }
         if (auto* set = change_quota("cluster", now_->cluster.root_quota(), next.root_quota())) {
             set->set_user_id(std::string(base::UserId{}.view()));
         }
-        for (const auto& [name, key] : goal_->master_keys) {
+        for (const auto& [name, key] : target_->master_keys) {
             const std::string item = "master-key/" + name;
             const auto* const old = found_in(now_->master_keys, name);
             if (old == nullptr) add(item).mutable_put_master_key()->set_name(name);
@@ -186,7 +187,7 @@ class Stepper {
     template <class Body>
     Body& add(const DescribedBucket& bucket, Body* (proto::Command::*body)()) {
         Body& added = *(add(bucket_item_name(bucket.name())).*body)();
-        added.set_bucket_id(goal_->bucket_ids.at(bucket.name()));
+        added.set_bucket_id(target_->bucket_ids.at(bucket.name()));
         return added;
     }
 
@@ -217,7 +218,7 @@ class Stepper {
         }
         change_setting(old, next, BucketSetting::kReplicas);
         if (auto* set = change_quota(bucket_item_name(next.name()), old.quota(), next.quota())) {
-            set->set_bucket_id(goal_->bucket_ids.at(next.name()));
+            set->set_bucket_id(target_->bucket_ids.at(next.name()));
         }
     }
 
@@ -230,7 +231,7 @@ class Stepper {
     }
 
     const Description* now_;
-    const Description* goal_;
+    const Description* target_;
     const iam::KeyMaker* maker_;
     std::vector<DescriptionStep> steps_;
 };
@@ -238,9 +239,9 @@ class Stepper {
 }  // namespace
 }  // namespace stepping
 
-std::vector<DescriptionStep> steps_between(const Description& now, const Description& goal,
+std::vector<DescriptionStep> steps_between(const Description& now, const Description& target,
                                            const iam::KeyMaker& maker) {
-    return stepping::Stepper(&now, &goal, &maker).all();
+    return stepping::Stepper(&now, &target, &maker).all();
 }
 
 }  // namespace hamster::transfer

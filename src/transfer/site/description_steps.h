@@ -19,9 +19,9 @@ struct DescriptionStep {
     proto::Command command;
 };
 
-// Commands that revoke access come first, and those that grant access come last. `goal` must have
+// Commands that revoke access come first, and those that grant access come last. `target` must have
 // an id for each of its buckets.
-std::vector<DescriptionStep> steps_between(const Description& now, const Description& goal,
+std::vector<DescriptionStep> steps_between(const Description& now, const Description& target,
                                            const iam::KeyMaker& maker);
 
 }  // namespace hamster::transfer

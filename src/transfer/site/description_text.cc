@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/ascii_case.h"
+#include "base/display_escape.h"
 #include "base/encoding.h"
-#include "base/letters.h"
-#include "base/shown_text.h"
 #include "meta/feed/values.h"
 #include "s3/auth/built_in_policies.h"
 
@@ -75,16 +75,17 @@ std::string of_entity(const proto::DescribedEntity& described, const Description
     out.add(entity.lacks_own_buckets(), "no rights as the owner of buckets");
     out.add(!entity.tags().empty(), "tags: {}", meta::text_of(entity.tags()));
     for (const std::string& id : entity.groups()) out.add(true, "in group {}", name_by_id(id, all));
-    for (const std::string& arn : entity.attached()) out.add(true, "has {}", base::shown_text(arn));
+    for (const std::string& arn : entity.attached())
+        out.add(true, "has {}", base::escape_for_display(arn));
     for (const proto::Pair& policy : entity.inline_policies()) {
-        out.add(true, "policy {}: {}", base::shown_text(policy.name()), policy.value());
+        out.add(true, "policy {}: {}", base::escape_for_display(policy.name()), policy.value());
     }
     out.add(!entity.trust_policy().empty(), "trusts: {}", entity.trust_policy());
     out.add(!entity.versions().empty(), "{}", s3::document_of(entity));
     out.add(!entity.issuer().empty(), "URL: {} ({})", entity.issuer(),
             entity.is_approved() ? "approved" : "not approved");
     for (const std::string& one : entity.audiences())
-        out.add(true, "audience: {}", base::shown_text(one));
+        out.add(true, "audience: {}", base::escape_for_display(one));
     out.add(!entity.keys().empty(), "keys: {}", entity.keys());
     out.add(entity.has_sign_in(), "signs in: {}", entity.sign_in().ShortDebugString());
     for (const proto::TokenRule& rule : entity.token_rules())

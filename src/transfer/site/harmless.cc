@@ -7,8 +7,8 @@
 #include "access/admin_actions.h"
 #include "access/mistakes.h"
 #include "access/policy.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 
@@ -42,7 +42,7 @@ bool names_own(const Statement& statement, const OwnPrincipals& own) {
 }
 
 // Stricter than access::is_public(): whoever writes the conditions can choose those that fit.
-bool needs_consent(const Statement& statement, const Caution& caution) {
+bool needs_consent(const Statement& statement, const ConsentContext& caution) {
     if (!allows(statement)) return false;
     if (caution.doubts || statement.not_principal || names(statement, Principal::Kind::kEveryone)) {
         return true;
@@ -115,7 +115,7 @@ BucketSetting as_setting(const access::Policy& policy) {
 }
 
 BucketSetting of_policy(const BucketSetting& now, const BucketSetting& wanted,
-                        const Caution& caution) {
+                        const ConsentContext& caution) {
     const auto read = [](const BucketSetting& setting) {
         return access::parse_policy(setting.policy().document(), access::PolicyKind::kBucket);
     };
@@ -229,7 +229,7 @@ void take_out_admin_actions(std::string* document) {
 bool trusts_anybody(const Statement& one) {
     return allows(one) && (one.not_principal || names(one, Principal::Kind::kEveryone) ||
                            (names(one, Principal::Kind::kFederated) &&
-                            std::ranges::none_of(one.conditions, access::chooses_people)));
+                            std::ranges::none_of(one.conditions, access::restricts_subjects)));
 }
 
 }  // namespace
@@ -254,8 +254,9 @@ bool OwnPrincipals::include(const access::Principal& principal) const {
     });
 }
 
-proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, SettingKind kind,
-                                      const proto::BucketSetting& wanted, const Caution& caution) {
+proto::BucketSetting setting_without_consent(const proto::DescribedBucket& bucket, SettingKind kind,
+                                             const proto::BucketSetting& wanted,
+                                             const ConsentContext& caution) {
     const proto::BucketSetting& now = setting_in(bucket, kind);
     switch (kind) {
         case proto::BucketSetting::kPolicy:
@@ -284,8 +285,8 @@ proto::Entity without_admin_grants(proto::Entity entity) {
     return entity;
 }
 
-std::string harmless_trust(const std::string& now, const std::string& wanted,
-                           const OwnPrincipals& own) {
+std::string trust_without_consent(const std::string& now, const std::string& wanted,
+                                  const OwnPrincipals& own) {
     const auto read = [](const std::string& document) {
         return access::parse_policy(document, access::PolicyKind::kTrust)
             .value_or(access::Policy());

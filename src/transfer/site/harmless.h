@@ -1,7 +1,7 @@
 // Computes the part of a bucket setting or an IAM entity that a second site (the read-only replica)
 // can take from the first site without the operator's consent. That part grants no access and
 // expires no data beyond what the first site wants. So replication of objects can continue while
-// the rest of the change waits for consent. The rules in goal.h use it. No I/O.
+// the rest of the change waits for consent. The rules in target_state.h use it. No I/O.
 #pragma once
 
 #include <set>
@@ -24,7 +24,7 @@ class OwnPrincipals {
     std::set<std::string> words_;  // in lower case
 };
 
-struct Caution {
+struct ConsentContext {
     // The first site's value may be outdated, as after a recovery. Then every new grant needs
     // consent.
     bool doubts = false;
@@ -34,8 +34,9 @@ struct Caution {
 };
 
 // Returns `wanted` itself if none of it needs consent. `bucket` has the setting that is in force.
-proto::BucketSetting harmless_setting(const proto::DescribedBucket& bucket, SettingKind kind,
-                                      const proto::BucketSetting& wanted, const Caution& caution);
+proto::BucketSetting setting_without_consent(const proto::DescribedBucket& bucket, SettingKind kind,
+                                             const proto::BucketSetting& wanted,
+                                             const ConsentContext& caution);
 
 // Removes everything that allows an admin action. A policy document without any keeps its exact
 // text.
@@ -43,8 +44,8 @@ proto::Entity without_admin_grants(proto::Entity entity);
 
 // Returns the trust policy `wanted` without new statements that trust every authenticated user,
 // everybody with an account at an identity provider, or one of `own`.
-std::string harmless_trust(const std::string& now, const std::string& wanted,
-                           const OwnPrincipals& own);
+std::string trust_without_consent(const std::string& now, const std::string& wanted,
+                                  const OwnPrincipals& own);
 
 // Whether the policy documents `some` allow nothing beyond `than`. The check is conservative: it
 // also returns false when that is not evident.

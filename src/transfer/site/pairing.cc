@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "meta/view/links.h"
 #include "transfer/remotes.h"
 #include "transfer/site/envelope.h"

@@ -5,12 +5,12 @@
 #include <string>
 #include <utility>
 
-#include "jobs/outlet.h"
+#include "jobs/egress_gate.h"
 #include "meta/schema/replication.h"
 #include "meta/view/links.h"
 #include "meta/view/site_links.h"
 #include "transfer/site/pairing.h"
-#include "transfer/site/speaker.h"
+#include "transfer/site/site_client.h"
 
 namespace hamster::transfer {
 
@@ -29,14 +29,14 @@ class SiteJob {
             co_await resign();
             co_return jobs::Next::idle();
         }
-        if (jobs::is_shut(context_->outlet)) co_return jobs::waits_for_outlet();
+        if (jobs::is_egress_closed(context_->egress_gate)) co_return jobs::waits_for_egress_gate();
         CO_TRY_ASSIGN(const proto::Remote remote, second_site_remote(context_->metadata->here()));
         std::string made_for = site.pairing() + remote.SerializeAsString();
         if (talk_ == nullptr || talk_->made_for != made_for) {
             co_await resign();
-            CO_TRY_ASSIGN(SiteLine line, SiteLine::to(context_, remote));
-            talk_ = std::make_unique<Talk>(SiteSpeaker(context_, site.pairing(), std::move(line)),
-                                           std::move(made_for));
+            CO_TRY_ASSIGN(SiteConnection connection, SiteConnection::to(context_, remote));
+            talk_ = std::make_unique<Talk>(
+                SiteClient(context_, site.pairing(), std::move(connection)), std::move(made_for));
             due_at_ = context_->now();
         }
         if (talk_->gate.count() == 0 && context_->now() >= due_at_) {
@@ -47,7 +47,7 @@ class SiteJob {
 
     Task<void> resign() {
         if (talk_ == nullptr) co_return;
-        talk_->speaker.abort();
+        talk_->client.abort();
         co_await talk_->gate.close();
         talk_.reset();
         error_.clear();
@@ -55,17 +55,17 @@ class SiteJob {
 
   private:
     struct Talk {
-        SiteSpeaker speaker;
+        SiteClient client;
         std::string made_for;
         runtime::Gate gate = {};
     };
 
     Task<void> talk(jobs::Job* job, proto::Site site) {
-        using Again = SiteSpeaker::Again;
+        using Again = SiteClient::Again;
         constexpr int kMostInARow = 16;  // whatever the other site answers, there is a rest
         Result<Again> again = Again::kNow;
         for (int i = 0; i < kMostInARow && again == Again::kNow && talk_->gate.is_open(); ++i) {
-            again = co_await talk_->speaker.speak();
+            again = co_await talk_->client.exchange_once();
         }
         if (!job->goes_on() || !talk_->gate.is_open()) co_return;
         const std::chrono::milliseconds every(context_->options.site_every_ms);
@@ -99,7 +99,7 @@ jobs::Step keep_site_up(const Context* context, jobs::Job* job) {
     const meta::View view = context->metadata->here();
     CO_TRY_ASSIGN(const proto::Site site, meta::site_of(view));
     if (site.revision() == 0) co_return jobs::Next::idle();  // it was never paired
-    auto work = [&view] { return meta::site_upkeep(view); };
+    auto work = [&view] { return meta::plan_site_maintenance(view); };
     CO_TRY_ASSIGN(
         const auto commands,
         co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes));
@@ -117,7 +117,7 @@ jobs::Step keep_site_up(const Context* context, jobs::Job* job) {
 jobs::Spec site_spec(const Context* context) {
     const auto work = std::make_shared<SiteJob>(context);
     return {.name = "site",
-            .who = jobs::Who::kLeader,
+            .who = jobs::RunsOn::kLeader,
             .is_chore = true,
             .has_own_alarm = true,
             .every = std::chrono::milliseconds(context->options.look_every_ms),
@@ -128,7 +128,7 @@ jobs::Spec site_spec(const Context* context) {
 
 jobs::Spec site_upkeep_spec(const Context* context) {
     return {.name = "site-upkeep",
-            .who = jobs::Who::kLeader,
+            .who = jobs::RunsOn::kLeader,
             .is_chore = true,
             .every = std::chrono::milliseconds(context->options.site_every_ms),
             .loop = context->world,

@@ -1,7 +1,7 @@
 // Two background jobs that the Raft leader runs for a site pairing, in which a first site takes the
 // writes and a second site is its read-only replica. Jobs (transfer/jobs.h) registers them, and
 // `context` must outlive them. The job that applies replicated settings at the second site is in
-// follower.h.
+// settings_sync_job.h.
 #pragma once
 
 #include "jobs/job.h"
@@ -9,7 +9,7 @@
 
 namespace hamster::transfer {
 
-// The job `site`: at a first site, it exchanges messages with the second site (speaker.h).
+// The job `site`: at a first site, it exchanges messages with the second site (site_client.h).
 jobs::Spec site_spec(const Context* context);
 // The job `site-upkeep`: it gives each bucket what the site's role requires, such as a replication
 // link.

@@ -1,6 +1,6 @@
 // A test fixture for the replication of settings and identities between two sites. Each site is
-// only its metadata, with the real state machine, Teller and job of the second site, but without a
-// Raft log or a network.
+// only its metadata, with the real state machine, DescriptionSender and job of the second site, but
+// without a Raft log or a network.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -12,13 +12,13 @@
 #include "iam/keys.h"
 #include "meta/apply/txn.h"
 #include "meta/testing/scene.h"
-#include "meta/view/following.h"
+#include "meta/view/site_settings.h"
 #include "s3/auth/rights.h"
 #include "transfer/remotes.h"
 #include "transfer/site/description.h"
-#include "transfer/site/follower.h"
+#include "transfer/site/description_sync.h"
 #include "transfer/site/pairing.h"
-#include "transfer/site/telling.h"
+#include "transfer/site/settings_sync_job.h"
 
 namespace hamster::transfer::following_scene {
 
@@ -116,7 +116,7 @@ class BareSite final : public meta::Group {
     void note_recovery() {
         proto::Recoveries all = here().recoveries().value();
         all.add_all()->set_at_ms(rows.now++);
-        meta::Staging staging(rows.store());
+        meta::WriteBuffer staging(rows.store());
         meta::Txn txn(staging, base::LogIndex{rows.index()}, {.stamp_ms = rows.now});
         txn.put(meta::system_row("recoveries"), all);
         EXPECT_TRUE(txn.commit());
@@ -166,7 +166,7 @@ class TwoSites : public ::testing::Test {
         follow.mutable_change_site()->set_peer(first->id);
         *follow.mutable_change_site()->mutable_key() = second->sealed(keys, pairing);
         second->must(follow);
-        teller = Teller(&first->context);
+        description_sender = DescriptionSender(&first->context);
     }
     // They are not paired again yet.
     void promote() {
@@ -181,14 +181,14 @@ class TwoSites : public ::testing::Test {
         return out;
     }
     proto::DescriptionOffer exchange() {
-        const proto::DescriptionOffer offer = teller.offer(first->here()).value();
-        teller.take(wait(hear_description(second, offer)).value());
+        const proto::DescriptionOffer offer = description_sender.offer(first->here()).value();
+        description_sender.take(wait(receive_description(second, offer)).value());
         return offer;
     }
     Result<jobs::Next> one_step(BareSite* site) {
         // It lasts as that of a leader does, so the tests notice if it remembers too much.
         const jobs::Spec& spec =
-            followers_.try_emplace(site, follower_spec(&site->context)).first->second;
+            followers_.try_emplace(site, settings_sync_spec(&site->context)).first->second;
         jobs::Job job(&sim_.harness(), spec);
         return wait(spec.step(&job));
     }
@@ -202,8 +202,8 @@ class TwoSites : public ::testing::Test {
     void tell() {
         const std::uint64_t revision = meta::following(first->here())->revision();
         exchange();
-        for (int i = 0; i < 100 && teller.told_revision() != revision; ++i) exchange();
-        ASSERT_EQ(teller.told_revision(), revision);
+        for (int i = 0; i < 100 && description_sender.told_revision() != revision; ++i) exchange();
+        ASSERT_EQ(description_sender.told_revision(), revision);
     }
     void sync() {
         if (pairings_ == 0) pair();
@@ -212,7 +212,7 @@ class TwoSites : public ::testing::Test {
         Command heard = site_note(meta::site_of(first->here()).value(),
                                   meta::site_news_of(first->here()).value());
         heard.mutable_note_site()->set_report("");
-        heard.mutable_note_site()->set_followed(teller.told_revision().value_or(0));
+        heard.mutable_note_site()->set_followed(description_sender.told_revision().value_or(0));
         first->must(heard);
     }
 
@@ -262,7 +262,7 @@ class TwoSites : public ::testing::Test {
   public:
     BareSite* first = &a_;
     BareSite* second = &b_;
-    Teller teller{&a_.context};
+    DescriptionSender description_sender{&a_.context};
 };
 
 }  // namespace hamster::transfer::following_scene

@@ -6,7 +6,7 @@
 #include "parts.h"
 #include "shards/directory.h"
 #include "shards/index.h"
-#include "shards/share.h"
+#include "shards/resource_share.h"
 #include "tables.h"
 
 namespace hamster::large_store {
@@ -33,10 +33,11 @@ shards::Row index_row(const Objects& objects, std::uint64_t number) {
     shards::Row row;
     row.sequence = kFirstSequence + number;
     row.sealed_ms = objects.stamp_ms(number);
-    row.home.segment = static_cast<std::uint32_t>(kFirstSegment + number / in_segment(objects));
-    row.home.offset = static_cast<std::uint32_t>(
+    row.commit_record.segment =
+        static_cast<std::uint32_t>(kFirstSegment + number / in_segment(objects));
+    row.commit_record.offset = static_cast<std::uint32_t>(
         shards::kSegmentStart + place / kInGroup * base::kBlock + place % kInGroup * kSpan);
-    row.home.length = kLength;
+    row.commit_record.length = kLength;
     return row;
 }
 
@@ -46,8 +47,8 @@ Row write_segment(const std::string& dir, const Objects& objects, std::uint64_t 
     segment.records = std::min(in_segment(objects), objects.count() - first);
     const shards::Row last = index_row(objects, first + segment.records - 1);
     segment.sealed = true;
-    segment.epoch = scrambled(last.home.segment);
-    segment.end = segment.disk = base::round_up(last.home.offset + kSpan, base::kBlock);
+    segment.generation = scrambled(last.commit_record.segment);
+    segment.end = segment.disk = base::round_up(last.commit_record.offset + kSpan, base::kBlock);
     segment.live = segment.records * kSpan;
     segment.last_sequence = last.sequence;
 
@@ -55,8 +56,8 @@ Row write_segment(const std::string& dir, const Objects& objects, std::uint64_t 
     auto* const out = reinterpret_cast<std::byte*>(content.data());
     shards::Header header;
     header.kind = shards::Kind::kSegment;
-    header.segment = last.home.segment;
-    header.epoch = segment.epoch;
+    header.segment = last.commit_record.segment;
+    header.generation = segment.generation;
     header.stripe = static_cast<std::uint32_t>(segment.lane);
     header.sequence = kFirstSequence + first - 1;
     header.payload_hash = shards::hash_payload({});
@@ -69,7 +70,7 @@ Row write_segment(const std::string& dir, const Objects& objects, std::uint64_t 
     header.payload_hash = shards::hash_payload(base::as_bytes(kBody));
     for (std::uint64_t number = first; number < first + segment.records; ++number) {
         const shards::Row row = index_row(objects, number);
-        header.offset = row.home.offset;
+        header.offset = row.commit_record.offset;
         header.flags = header.offset % base::kBlock == 0 ? shards::kGroupStart : 0;
         header.blob = objects.blob(number);
         header.sequence = row.sequence;

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::s3::ops::script {
 

@@ -14,11 +14,11 @@
 #include <utility>
 
 #include "admin/credentials.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "iam/service.h"
 #include "meta/testing/feed_commands.h"
-#include "s3/testing/front_door.h"
+#include "s3/testing/s3_fixture.h"
 
 namespace hamster::s3::ops {
 namespace {
@@ -31,7 +31,7 @@ using script::Exchange;
 // The door with users, keys, IAM and STS behind it.
 struct Scene {
     CredentialSource* extend(Context* context) {
-        testing::Stack& stack = door.stack;
+        testing::Stack& stack = fixture.stack;
         identities.emplace(stack.group.get(), &*stack.random, &stack.secrets);
         stack.group->watch_identities([this] { identities->note_change(); });
         context->generation = &identities->generation();
@@ -39,8 +39,8 @@ struct Scene {
         return &credentials.emplace(&root, stack.group.get(), &*identities);
     }
 
-    testing::Door door;
-    const admin::RootPairs root{admin::RootCredentials{{"root", "root-secret"}}};
+    testing::S3Fixture fixture;
+    const admin::RootKeyPairs root{admin::RootCredentials{{"root", "root-secret"}}};
     std::optional<admin::Identities> identities;
     std::optional<admin::Credentials> credentials;
     std::optional<iam::Service> service;
@@ -57,10 +57,10 @@ Exchange as_form(Exchange call, const script::Captures& captures) {
 }
 
 // What goes onto the wire, and back: each request on a connection of its own.
-std::string wire_of(const testing::Door& door, const Exchange& written,
+std::string wire_of(const testing::S3Fixture& fixture, const Exchange& written,
                     const script::Captures& captures) {
     const Exchange exchange = written.is_query() ? as_form(written, captures) : written;
-    SigningIdentity who{"", "", door.stack.settings.region};
+    SigningIdentity who{"", "", fixture.stack.settings.region};
     std::string token;
     std::istringstream(script::fill_in(exchange.user, captures)) >> who.access_key_id >>
         who.secret >> token;
@@ -81,7 +81,7 @@ std::string wire_of(const testing::Door& door, const Exchange& written,
         lines += "Content-Length: " + std::to_string(body.size()) + "\r\n";
     }
     const std::string target = script::fill_in(exchange.target, captures);
-    return door.request_of(who, exchange.method, target, lines, payload) + body;
+    return fixture.request_of(who, exchange.method, target, lines, payload) + body;
 }
 
 Actual parse_reply(const std::string& text) {
@@ -103,7 +103,7 @@ Actual parse_reply(const std::string& text) {
 
 // As the command line makes it; its access key is its name.
 Task<bool> make_user(Scene* scene, std::string name) {
-    testing::Stack* const stack = &scene->door.stack;
+    testing::Stack* const stack = &scene->fixture.stack;
     proto::Command command;
     proto::User& user = *command.mutable_put_user()->mutable_user();
     user.set_user_id(std::string(testing::identity_of(name).user.view()));
@@ -146,16 +146,16 @@ Task<void> add_webhooks(testing::Stack* stack) {
 }
 
 Task<void> run_case(Scene* scene, const Case* test, std::string file) {
-    testing::Door* const door = &scene->door;
-    testing::Stack* stack = &door->stack;
-    const bool opened = co_await door->open(std::bind_front(&Scene::extend, scene));
+    testing::S3Fixture* const fixture = &scene->fixture;
+    testing::Stack* stack = &fixture->stack;
+    const bool opened = co_await fixture->open(std::bind_front(&Scene::extend, scene));
     EXPECT_TRUE(opened);
     if (!opened) co_return;
     if (file == "encryption.script") co_await make_master_keys(stack);
     if (file == "notifications.script") co_await add_webhooks(stack);
     if (file == "retention_limit.script") co_await limit_retention(stack);
     script::Captures captures;
-    std::set<std::string> known{"root", std::string(testing::Door::kNobody)};
+    std::set<std::string> known{"root", std::string(testing::S3Fixture::kNobody)};
     for (const Exchange& exchange : test->exchanges) {
         if (!exchange.user.contains(' ') && known.insert(exchange.user).second) {
             const bool made = co_await make_user(scene, exchange.user);
@@ -163,7 +163,7 @@ Task<void> run_case(Scene* scene, const Case* test, std::string file) {
         }
         // Time passes between requests, so that later ones have later stamps.
         co_await stack->world->clock.sleep(std::chrono::milliseconds(5 + exchange.wait_ms));
-        const std::string reply = co_await door->exchange(wire_of(*door, exchange, captures));
+        const std::string reply = co_await fixture->exchange(wire_of(*fixture, exchange, captures));
         const Actual actual = parse_reply(reply);
         const std::string difference = script::compare(exchange, actual, captures);
         if (!difference.empty()) {
@@ -172,7 +172,7 @@ Task<void> run_case(Scene* scene, const Case* test, std::string file) {
                           << difference;
         }
     }
-    co_await door->close();
+    co_await fixture->close();
 }
 
 std::vector<std::string> script_files() {
@@ -198,7 +198,7 @@ TEST_P(Scripts, BehaveAsWritten) {
         SCOPED_TRACE(test.name);
         runtime::sim::Simulator simulator(1);
         Scene scene;
-        testing::Stack& stack = scene.door.stack;
+        testing::Stack& stack = scene.fixture.stack;
         stack.settings.region = test.region.value_or(stack.settings.region);
         stack.settings.takes_any_region = !test.region;
         runtime::sim::Machine& machine = simulator.machine("node");

@@ -139,7 +139,7 @@ bool ClusterScenario::wait(Done done, Micros limit) {
         events_.tick();
         lost_.tick();
         faults_.tick();
-        cluster_.tend();
+        cluster_.maintain();
     }
     return is_done;
 }

@@ -3,8 +3,8 @@
 
 #include <utility>
 
+#include "cluster/membership/cluster_controller.h"
 #include "cluster/membership/join_server.h"
-#include "cluster/membership/keeper.h"
 #include "clusters/world.h"
 #include "crypto/join_token.h"
 

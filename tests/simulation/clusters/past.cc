@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string>
 
-#include "base/summed.h"
-#include "cluster/membership/witness_file.h"
+#include "base/file_checksum.h"
+#include "cluster/membership/rollback_file.h"
 #include "clusters/faults.h"
 #include "clusters/storage.h"
 
@@ -13,8 +13,8 @@ namespace hamster::simulation {
 namespace {
 
 proto::Witnessed witnessed_by(Member& member) {
-    const auto file = member.machine().durable_content(std::string(cluster::kWitnessFile));
-    const auto content = base::without_sum(file.value_or(""));
+    const auto file = member.machine().durable_content(std::string(cluster::kRollbackFile));
+    const auto content = base::verify_and_strip_checksum(file.value_or(""));
     proto::Witnessed witnessed;
     if (!content || !witnessed.ParseFromString(*content)) witnessed.Clear();
     return witnessed;

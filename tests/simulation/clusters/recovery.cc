@@ -48,7 +48,7 @@ Task<void> back_up(Process* process, std::shared_ptr<Errand> errand) {
 }
 
 Task<void> give_up_awaited(Process* process, base::NodeId node, std::shared_ptr<Errand> errand) {
-    auto done = co_await process->node->cluster().keeper().remove_lost(node, true);
+    auto done = co_await process->node->cluster().controller().remove_lost(node, true);
     if (!done) errand->error = done.error();
     errand->is_done = true;
 }

@@ -63,7 +63,7 @@ bool SimCluster::alter_states() {
     if (head == nullptr || has_healed || what_is_planted() != base::Bug::kNone) return false;
     const auto& voters = head->node()->metadata().driver().core().members().voters;
     std::size_t altered = 0;
-    for (const base::NodeId& voter : voters) altered += meta::makes_other_rows(voter) ? 1 : 0;
+    for (const base::NodeId& voter : voters) altered += meta::is_planted_to_diverge(voter) ? 1 : 0;
     if (altered == 0 || altered * 2 >= voters.size()) return false;
     say(fmt::format("{} of {} voters make other rows of what is written", altered, voters.size()));
     plant(base::Bug::kReplicaDiffers);
@@ -103,7 +103,7 @@ void SimCluster::watch_state(Member& member) {
     }
     if (now() >= member.next_look_at_notes) {  // they stay for ten seconds
         member.next_look_at_notes = now() + std::chrono::seconds(5);
-        for (const std::string& note : member.node()->cluster().keeper().mixups()) {
+        for (const std::string& note : member.node()->cluster().keeper().misconfig_notes()) {
             if (recoveries_ > 0 && note.contains("has not followed")) continue;
             report_->violation("I10", member.name() + " is wrong about how members run: " + note);
         }

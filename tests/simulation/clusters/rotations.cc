@@ -10,7 +10,7 @@
 #include "cluster/trust/rotation_policy.h"
 #include "cluster/trust/trust.h"
 #include "crypto/seal.h"
-#include "crypto/sealed_for.h"
+#include "crypto/seal_contexts.h"
 #include "feed/target_secrets.h"
 #include "meta/view/feed_targets.h"
 #include "rpc/peers.h"
@@ -76,7 +76,7 @@ class Stranger final : public rpc::Handler {
 
 Task<Result<std::string>> knock(runtime::World* world, OldCertificate old, Member* at) {
     Stranger handler;
-    rpc::Endpoint endpoint{
+    rpc::LocalEndpoint endpoint{
         .world = world, .handler = &handler, .cluster = old.cluster, .node = old.node};
     endpoint.verify = [](runtime::Stream&, const rpc::Hello& hello) -> Result<base::NodeId> {
         return hello.node;

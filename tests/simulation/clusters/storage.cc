@@ -76,7 +76,7 @@ std::string presence(const meta::View& view, const base::NodeId& id) {
         slots +=
             static_cast<std::size_t>(std::ranges::count(places->nodes, base::first_disk_of(id)));
         sources += static_cast<std::size_t>(std::ranges::count(
-            places->sources, base::first_disk_of(id), &meta::PartitionPlaces::Source::node));
+            places->sources, base::first_disk_of(id), &meta::PartitionDisks::Source::node));
     }
     return fmt::format("node {} is a member with {} slots, source of {}, holder of {} blobs",
                        id.hex(), slots, sources, view.blobs_held(id).value_or(0));
@@ -199,7 +199,7 @@ bool ClusterStorage::can_store(const std::vector<Member*>& down) {
         cluster_->report().reached(are_several_left ? "write-check.one-zone-left"
                                                     : "write-check.one-node-left");
     }
-    const std::ptrdiff_t floor = objects::floor_of({1, layout->m()});
+    const std::ptrdiff_t floor = objects::write_quorum({1, layout->m()});
     return any_partition(view, copies, [&](std::span<const base::NodeId> places) {
         return std::ranges::count_if(places, is_up) >= floor;
     });

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/partitions.h"
-#include "cluster/membership/keeper.h"
+#include "cluster/membership/cluster_controller.h"
 #include "clusters/world.h"
 #include "placement/encoding.h"
 #include "placement/table.h"
@@ -65,7 +65,7 @@ Result<proto::Command> swapped(const meta::View& view, std::uint64_t dice) {
     }
     placement::Table table = placement::Table::of_width(layout.width());
     for (std::uint16_t partition = 0; partition < base::partitions(); ++partition) {
-        TRY_ASSIGN(meta::PartitionPlaces places, view.places(partition));
+        TRY_ASSIGN(meta::PartitionDisks places, view.places(partition));
         if (places.nodes.size() != layout.width()) return fail(Code::kCorrupt, "a narrow row");
         const std::uint64_t own = dice + partition / 2;
         const std::size_t one = own % layout.width();

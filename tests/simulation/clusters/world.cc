@@ -153,7 +153,7 @@ void SimCluster::begin_epoch() {
 }
 
 bool SimCluster::is_in_epoch(Member& member) const {
-    return member.node()->cluster().homecoming().epoch().steps_size() == recoveries_;
+    return member.node()->cluster().rejoin().epoch().steps_size() == recoveries_;
 }
 
 // The cluster would get over it as over a snapshot, so only a look at both shows it.
@@ -238,13 +238,13 @@ void SimCluster::revive_all() {
     }
 }
 
-void SimCluster::tend() {
+void SimCluster::maintain() {
     look_after_errands();
     if (!stands_still) roll_on();
-    for (const auto& member : members_) tend(*member);
+    for (const auto& member : members_) maintain(*member);
 }
 
-void SimCluster::tend(Member& member) {
+void SimCluster::maintain(Member& member) {
     if (member.is_paused()) return;
     Process* const process = member.process();
     if (process == nullptr) {

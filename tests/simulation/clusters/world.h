@@ -52,7 +52,7 @@ class SimCluster {
     // The next machine is to join. False: there is none left.
     bool grow();
     // What the operator does now and then: starts what is down, looks after errands.
-    void tend();
+    void maintain();
     // After every step: never two leaders in one term.
     void watch();
     // The operator has run `recover`: what was applied before counts no more.
@@ -163,7 +163,7 @@ class SimCluster {
         std::function<void(const Errand&)> then;  // also when it was lost: with an error
     };
 
-    void tend(Member& member);
+    void maintain(Member& member);
     void boot(Member& member);
     // --- clusters/releases.cc
     void roll_on();

@@ -20,12 +20,12 @@ constexpr Micros kBeginsWithin = std::chrono::seconds(60);
 // Empty once it serves.
 std::string bring_up(Rack& rack, Host& host) {
     if (!host.wants_up) {
-        host.beginning.may_init = &host == &rack.hosts.front();
-        if (!host.beginning.may_init) {
+        host.bootstrap.may_init = &host == &rack.hosts.front();
+        if (!host.bootstrap.may_init) {
             const auto made =
                 rack.ask<admin::JoinToken>(rack.hosts.front(), "POST /v1/cluster/token");
             if (!made) return made.error().context;
-            host.beginning.token = made->token;
+            host.bootstrap.token = made->token;
         }
         host.wants_up = true;
         if (rack.plan.is_cut_at_founding) rack.cut_power(host, 250 * host.bays.size());

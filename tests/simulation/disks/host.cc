@@ -102,7 +102,7 @@ void Host::serve() {
         obstacle = reason;
         process_->asks_for_command = node::has_too_few_disks({Code::kPrecondition, why, reason});
     };
-    process_->service = node::Service::make(process, std::move(own), beginning, [this] {
+    process_->service = node::Service::make(process, std::move(own), bootstrap, [this] {
         process_->asks_for_command = false;
         obstacle = {};
     });
@@ -146,7 +146,7 @@ bool Host::lacks_majority() const {
 }
 
 bool Host::looks_new() const {
-    return beginning.makes_node(options) && is_lost() &&
+    return bootstrap.makes_node(options) && is_lost() &&
            std::ranges::none_of(options.disks.paths, [this](const std::string& path) {
                return machine_->volume(path).was_written();
            });

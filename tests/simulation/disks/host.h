@@ -100,7 +100,7 @@ class Host {
     [[nodiscard]] bool has_written_to_mount_point() const;
 
     node::Options options;
-    node::Beginning beginning;
+    node::BootstrapOptions bootstrap;
     std::list<Bay> bays;
     std::optional<Bay> fast;
     bool wants_up = false;  // it is started whenever it is down

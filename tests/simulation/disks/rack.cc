@@ -116,13 +116,13 @@ void Rack::note_end(Host& host, Result<void> end) {
     say(account);
     host.boot_at = sim.now() + seconds(1);
     if (is_beyond_promise) return report.reached("start.refused");
-    const bool waits_to_join = host.bays.front().id.empty() && !host.beginning.token.empty() &&
+    const bool waits_to_join = host.bays.front().id.empty() && !host.bootstrap.token.empty() &&
                                end.error().code == Code::kUnavailable;
     if (!host.was_crippled && !waits_to_join) return report.violation("I26", account);
     host.needs_command = !was_command && node::has_too_few_disks(end.error());
 }
 
-void Rack::tend(Host& host) {
+void Rack::maintain(Host& host) {
     if (host.has_written_to_mount_point()) {
         report.violation("I27", host.name() + " has written to an empty mount point");
     }
@@ -156,7 +156,7 @@ void Rack::cut_power() {
 }
 
 void Rack::cut_power(const Host& host, std::uint64_t within_ios) {
-    for (Host& one : hosts) tend(one);
+    for (Host& one : hosts) maintain(one);
     bool is_cut = false;
     if (host.process() != nullptr) {
         host.machine().crash_at_io(pick(random, 1, within_ios), [this, &is_cut] {
@@ -197,7 +197,7 @@ RunResult Rack::close() {
 bool Rack::until(const std::function<bool()>& done, Micros limit) {
     const runtime::Time end = sim.now() + limit;
     while (!report.failed() && !done() && sim.now() < end) {
-        for (Host& host : hosts) tend(host);
+        for (Host& host : hosts) maintain(host);
         const runtime::Time next = sim.now() + kTick;
         if (!sim.run_until(done, kTick) && sim.now() < next) sim.run_for(next - sim.now());
     }

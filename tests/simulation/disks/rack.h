@@ -86,7 +86,7 @@ class Rack {
     std::uint64_t requests = 0;
 
   private:
-    void tend(Host& host);
+    void maintain(Host& host);
     void note_end(Host& host, Result<void> end);
     Task<S3Reply> call_control(const Host* host, std::string route, std::string json);
     Result<boost::json::value> ask_json(const Host& host, std::string_view route,

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "events/calls.h"
 
 namespace hamster::simulation {

@@ -174,8 +174,8 @@ void Fleet::restart_outdated() {
     }
 }
 
-void Fleet::tend() {
-    for (const auto& peer : peers_) tend(*peer);
+void Fleet::maintain() {
+    for (const auto& peer : peers_) maintain(*peer);
     if (now() < watch_at_) return;
     watch_at_ = now() + milliseconds(100);
     for (const auto& peer : peers_) {
@@ -183,7 +183,7 @@ void Fleet::tend() {
     }
 }
 
-void Fleet::tend(Peer& peer) {
+void Fleet::maintain(Peer& peer) {
     const PeerProcess* const process = peer.process();
     if (process == nullptr) {
         if (peer.wants_up && now() >= peer.boot_at) boot(peer);

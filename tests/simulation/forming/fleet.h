@@ -31,7 +31,7 @@ class Fleet {
     Fleet(runtime::sim::Simulator* sim, Report* report, const FormingPlan* plan, bool verbose);
 
     // Called every few milliseconds.
-    void tend();
+    void maintain();
     void power_off(Peer& peer, runtime::Micros for_time);
     void stop(Peer& peer);
     // Powers it off for some time, and calls `change` of it.
@@ -73,7 +73,7 @@ class Fleet {
     [[nodiscard]] const FormingPlan& plan() const { return *plan_; }
 
   private:
-    void tend(Peer& peer);
+    void maintain(Peer& peer);
     void boot(Peer& peer);
     [[nodiscard]] cluster::PeerList list_for(const Peer& peer) const;
     [[nodiscard]] bool are_all_empty(const cluster::PeerList& list) const;

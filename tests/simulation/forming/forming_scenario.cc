@@ -62,7 +62,7 @@ void FormingScenario::pass(Micros time) {
     const runtime::Time end = sim_.now() + time;
     while (!report_.failed() && sim_.now() < end) {
         troubles_.tick();
-        fleet_.tend();
+        fleet_.maintain();
         sim_.run_for(kTick);
     }
 }

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/assert.h"
-#include "node/form.h"
+#include "node/cluster_formation.h"
 
 namespace hamster::simulation::forming {
 

@@ -20,7 +20,7 @@ constexpr int kMostTries = 3;                                // of a step that i
 
 // These report past events, or ask for nothing that concerns the data.
 constexpr std::array kLastingAlarms = {AlarmId::kDataDamaged, AlarmId::kWriteFailed,
-                                       AlarmId::kDiskDying,   AlarmId::kNodeWasSetBack,
+                                       AlarmId::kDiskDying,   AlarmId::kNodeWasRolledBack,
                                        AlarmId::kPathUnused,  AlarmId::kBackupOutdated};
 
 Bay* disk_named(const admin::Status& status, Host& host, const std::string& name) {

@@ -4,9 +4,9 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
-#include "admin/ops/history.h"
-#include "admin/ops/locks.h"
 #include "admin/ops/members.h"
+#include "admin/ops/object_lock.h"
+#include "admin/ops/second_history.h"
 #include "admin/ops/status.h"
 #include "admin/ops/transfer/link_comparison.h"
 #include "admin/ops/transfer/replication.h"
@@ -55,7 +55,8 @@ Task<Result<void>> recover_with(node::Process process, node::Options options, st
     CO_TRY_ASSIGN(auto plan, co_await node::plan_recovery(
                                  world, options, file.empty() ? nullptr : elsewhere, file));
     if (plan.is_done) co_return Result<void>{};
-    if (std::ranges::contains(plan.others, node::Awaited::Has::kNewer, &node::Awaited::has)) {
+    if (std::ranges::contains(plan.others, node::AwaitedMember::Has::kNewer,
+                              &node::AwaitedMember::has)) {
         co_return fail(Code::kPrecondition, "it says STOP: another node has newer metadata");
     }
     co_return co_await node::perform_recovery(world, std::move(options), std::move(plan));
@@ -144,7 +145,7 @@ Result<void> replace_node(Site& site, Host& old) {
     TRY_ASSIGN(const auto made,
                site.rack->ask<admin::JoinToken>(*leader, "POST /v1/cluster/token"));
     Host& fresh = site.rack->add_host(old.bays.size());
-    fresh.beginning.token = made.token;
+    fresh.bootstrap.token = made.token;
     fresh.options.replaces = old.name();
     fresh.wants_up = true;
     const bool serves =

@@ -58,19 +58,19 @@ void Site::found() {
             [&]() -> std::string {
                 if (host->wants_up)
                     return host->node() != nullptr ? "" : "no start: " + host->last_error;
-                host->beginning.may_init = host == hosts.front();
-                if (!host->beginning.may_init) {
+                host->bootstrap.may_init = host == hosts.front();
+                if (!host->bootstrap.may_init) {
                     const auto made =
                         rack->ask<admin::JoinToken>(*hosts.front(), "POST /v1/cluster/token");
                     if (!made) return made.error().context;
-                    host->beginning.token = made->token;
+                    host->bootstrap.token = made->token;
                 }
                 host->wants_up = true;
                 return "it starts";
             },
             kSettlesWithin);
         if (!lack.empty()) return rack->report.violation("I10", lack);
-        host->beginning = {};
+        host->bootstrap = {};
         host->failed_starts = 0;
     }
     const std::string lack = rack->until_nothing_lacks(

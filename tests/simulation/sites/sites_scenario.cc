@@ -65,7 +65,7 @@ void SitesScenario::pass(runtime::Micros time) {
     const runtime::Time end = stage_.now() + time;
     while (!stage_.report.failed() && stage_.now() < end) {
         outages_.tick();
-        stage_.tend();
+        stage_.maintain();
         stage_.sim.run_for(kStep);
     }
 }

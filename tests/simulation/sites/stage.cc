@@ -105,14 +105,14 @@ Task<void> Stage::between_steps(std::function<void()> deed) {
     while (deed_ && !report.failed()) co_await rest(5, 5);
 }
 
-void Stage::tend() {
+void Stage::maintain() {
     if (deed_) std::exchange(deed_, {})();
     for (const Site& site : sites) {
-        for (const auto& node : site.nodes) tend(site, *node);
+        for (const auto& node : site.nodes) maintain(site, *node);
     }
 }
 
-void Stage::tend(const Site& site, Peer& node) {
+void Stage::maintain(const Site& site, Peer& node) {
     const forming::PeerProcess* const process = node.process();
     if (process == nullptr) {
         if (now() < node.boot_at) return;

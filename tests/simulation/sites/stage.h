@@ -68,7 +68,7 @@ class Stage {
     Stage(Seed seed, bool verbose);
 
     // Starts what is down. Called every few milliseconds.
-    void tend();
+    void maintain();
     void power_off(Peer& node, runtime::Micros for_time);
     void stop(Peer& node);
     // For what no coroutine may do, such as a power cut.
@@ -103,7 +103,7 @@ class Stage {
     std::uint64_t requests = 0;
 
   private:
-    void tend(const Site& site, Peer& node);
+    void maintain(const Site& site, Peer& node);
 
     const bool verbose_;
     runtime::Prng random_;

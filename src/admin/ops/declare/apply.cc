@@ -13,8 +13,8 @@
 #include "admin/ops/declare/plan.h"
 #include "admin/ops/encryption.h"
 #include "admin/ops/master_keys.h"
-#include "base/shown_text.h"
-#include "iam/giving.h"
+#include "base/display_escape.h"
+#include "iam/privilege_escalation.h"
 #include "iam/stops.h"
 #include "s3/front/change_log.h"
 #include "transfer/declaration/file.h"
@@ -44,9 +44,10 @@ proto::Caller caller_with(proto::Caller caller, const AppliedChange& change) {
 
 // Carries out the change of one thing. Each command is planned from a new view, and so builds on
 // what others have done meanwhile.
-class Performance {
+class ResourceApplier {
   public:
-    Performance(WholeCall* node, Attempt at, const Item* item, const AppliedChange& change)
+    ResourceApplier(WholeNodeCall* node, PlanContext at, const Item* item,
+                    const AppliedChange& change)
         : node_(node),
           at_(std::move(at)),
           item_(item),
@@ -97,13 +98,13 @@ class Performance {
         }
         if (command.change_access().has_put_key()) {
             auto users = parts<UsersCall>();
-            auto cleared = co_await clear_key_id(&users, item_->thing.name);
+            auto cleared = co_await prepare_key_id(&users, item_->thing.name);
             if (!cleared && cleared.error() != key_id_taken().as_error()) co_return cleared;
         }
-        CO_TRY_ASSIGN(auto newcomer, at_.newcomer_in(command));
+        CO_TRY_ASSIGN(auto newcomer, at_.new_principal_in(command));
         if (newcomer) {
-            const auto ended = co_await iam::end_old_grants(node_->metadata, &node_->control->pool,
-                                                            at_.view, std::move(*newcomer));
+            const auto ended = co_await iam::revoke_stale_grants(
+                node_->metadata, &node_->control->pool, at_.view, std::move(*newcomer));
             if (!ended) co_return std::unexpected(ended.error().as_error());
         }
         CO_TRY_ASSIGN(const proto::Answer answer, co_await asked_.propose(std::move(command)));
@@ -120,10 +121,10 @@ class Performance {
         }
     }
 
-    WholeCall* node_;
-    Attempt at_;
+    WholeNodeCall* node_;
+    PlanContext at_;
     const Item* item_;
-    meta::OnBehalf asked_;
+    meta::AttributingGroup asked_;
 };
 
 }  // namespace
@@ -142,16 +143,17 @@ Error error_of_faults(const std::string& source, std::vector<transfer::Declarati
     return {Code::kInvalid, std::move(text)};
 }
 
-Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
+Task<Result<AppliedDeclaration>> apply_declaration(WholeNodeCall* node,
                                                    const transfer::Declaration* declaration,
                                                    ApplyRequest request) {
     CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
-    declare::Attempt at{node->whole,    declaration,   std::move(viewed),
-                        request.caller, request.force, 0};
+    declare::PlanContext at{node->whole,    declaration,   std::move(viewed),
+                            request.caller, request.force, 0};
     at.is_start = request.text.empty();
     auto work = [&]() -> Result<declare::Plan> {
-        TRY_ASSIGN(declare::Survey survey, declare::Survey::of(at.view, *declaration));
-        at.survey = std::make_shared<const declare::Survey>(std::move(survey));
+        TRY_ASSIGN(declare::DeclarationIndex survey,
+                   declare::DeclarationIndex::of(at.view, *declaration));
+        at.survey = std::make_shared<const declare::DeclarationIndex>(std::move(survey));
         return declare::plan_of(at, request.source);
     };
     CO_TRY_ASSIGN(declare::Plan plan, co_await runtime::run_blocking(&node->control->pool, work,
@@ -162,8 +164,8 @@ Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
         const AppliedChange& change = plan.answer.changes[i];
         // What clients write into a new bucket at once is meant to fall under its rules.
         at.is_forced = request.force || change.is_new;
-        declare::Performance performance(node, at, &plan.items[i], change);
-        const auto done = co_await performance.run();
+        declare::ResourceApplier applier(node, at, &plan.items[i], change);
+        const auto done = co_await applier.run();
         if (!done) {
             const Code code = done.error().code;
             co_return fail(code == Code::kInvalid ? Code::kConflict : code,
@@ -173,18 +175,19 @@ Task<Result<AppliedDeclaration>> apply_declaration(WholeCall* node,
         }
         resumes_ms = std::max(resumes_ms, *done);
     }
-    co_await iam::outwait_stop(&node->control->clock, resumes_ms);
+    co_await iam::wait_until_after_stop(&node->control->clock, resumes_ms);
     co_return std::move(plan.answer);
 }
 
-Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest request) {
+Task<Result<AppliedDeclaration>> apply_file(WholeNodeCall* node, ApplyRequest request) {
     if (!iam::has_all_admin_actions(request.caller)) {
         const iam::Fault fault(iam::kAccessDenied,
                                "a declaration can open every bucket. It needs root, or admin:* and "
                                "admin:CreateJoinToken without a condition");
         co_return std::unexpected(fault.as_error());
     }
-    request.source = request.source.empty() ? "the declaration" : base::shown_text(request.source);
+    request.source =
+        request.source.empty() ? "the declaration" : base::escape_for_display(request.source);
     // The node's own files and variables are never read for a caller.
     const transfer::ReferenceReader sent = [&](const std::string& name) -> Result<std::string> {
         if (const auto* const value = transfer::found_in(request.secrets, name)) return *value;
@@ -202,7 +205,7 @@ Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest reques
 std::vector<Operation> apply_operations() {
     return {
         declare_operation("Apply", "POST /v1/declaration/apply",
-                          kChanges | kAfterStart | kLongAnswer, apply_file,
+                          kChanges | kAfterStart | kLongResponse, apply_file,
                           "Make the store match a declaration"),
     };
 }

@@ -80,13 +80,13 @@ struct ApplyRequest {
                 {"force", &force, "Agree to rules by which stored data can be deleted."}};
     }
 };
-runtime::Task<Result<AppliedDeclaration>> apply_file(WholeCall* node, ApplyRequest request);
+runtime::Task<Result<AppliedDeclaration>> apply_file(WholeNodeCall* node, ApplyRequest request);
 
 // Applies a declaration that is already parsed. The request's `secrets` are ignored, and an empty
 // `text` means that a node applies it at its start. Fails with `kInvalid` if the declaration is
 // refused; nothing has changed then. `declaration` must outlive the task.
 runtime::Task<Result<AppliedDeclaration>> apply_declaration(
-    WholeCall* node, const transfer::Declaration* declaration, ApplyRequest request);
+    WholeNodeCall* node, const transfer::Declaration* declaration, ApplyRequest request);
 
 // Returns a `kInvalid` error with one line for each fault.
 Error error_of_faults(const std::string& source, std::vector<transfer::DeclarationFault> faults);

@@ -92,8 +92,8 @@ std::vector<std::string> fields_of_thing(const std::string& kind, std::string_vi
 
 }  // namespace
 
-std::map<ThingName, std::string> texts_of_things(const Declaration& all) {
-    std::map<ThingName, std::string> texts;
+std::map<ResourceName, std::string> texts_of_resources(const Declaration& all) {
+    std::map<ResourceName, std::string> texts;
     texts[{"settings", ""}] = text_below({.cluster = all.cluster}, 2);
     for (const auto& one : all.master_keys)
         texts[{"master-key", one.name}] = text_below({.master_keys = {one}}, 4);

@@ -14,13 +14,13 @@
 namespace hamster::admin::declare {
 
 // The kind and the name of a resource, as in `DeclaredThing`.
-using ThingName = std::pair<std::string, std::string>;
+using ResourceName = std::pair<std::string, std::string>;
 
 // Returns for each resource the YAML below its name.
-std::map<ThingName, std::string> texts_of_things(const transfer::Declaration& all);
+std::map<ResourceName, std::string> texts_of_resources(const transfer::Declaration& all);
 
 // Returns the fields that a resource has in the store but that the file does not mention. `stored`
-// and `declared` are texts from texts_of_things().
+// and `declared` are texts from texts_of_resources().
 std::vector<std::string> fields_not_named(const std::string& kind, std::string_view stored,
                                           std::string_view declared);
 

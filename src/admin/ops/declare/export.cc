@@ -12,8 +12,8 @@
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
-#include "iam/giving.h"
-#include "meta/apply/rehearsal.h"
+#include "iam/privilege_escalation.h"
+#include "meta/apply/dry_run.h"
 #include "transfer/declaration/file.h"
 #include "transfer/declaration/of_store.h"
 
@@ -44,9 +44,10 @@ Result<std::vector<std::string>> obstacles_to(Backend* node, const std::string& 
     std::vector<transfer::DeclarationFault> forced = file.faults;
     if (file.faults.empty()) {
         TRY_ASSIGN(meta::View view, meta::view_of_new_store(node->metadata->stamp_now()));
-        declare::Attempt at{node, &file.declaration, std::move(view), nullptr, false, 0};
-        TRY_ASSIGN(declare::Survey survey, declare::Survey::of(at.view, file.declaration));
-        at.survey = std::make_shared<const declare::Survey>(std::move(survey));
+        declare::PlanContext at{node, &file.declaration, std::move(view), nullptr, false, 0};
+        TRY_ASSIGN(declare::DeclarationIndex survey,
+                   declare::DeclarationIndex::of(at.view, file.declaration));
+        at.survey = std::make_shared<const declare::DeclarationIndex>(std::move(survey));
         TRY_ASSIGN(plain, declare::faults_of(at));
         at.is_forced = true;
         if (!plain.empty()) {
@@ -66,7 +67,7 @@ Result<std::vector<std::string>> obstacles_to(Backend* node, const std::string& 
 
 }  // namespace
 
-runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
+runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeNodeCall* node,
                                                               DeclarationQuestion request) {
     // It shows what many permissions guard, and a policy may deny one of those.
     if (!iam::has_all_admin_actions(request.caller)) {
@@ -90,7 +91,7 @@ runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
 
 std::vector<Operation> export_operations() {
     return {
-        declare_operation("ExportDeclaration", "POST /v1/declaration", kReads | kLongAnswer,
+        declare_operation("ExportDeclaration", "POST /v1/declaration", kReads | kLongResponse,
                           export_declaration,
                           "Write buckets, users and settings as a file, without secrets. Needs all "
                           "admin actions"),

@@ -24,7 +24,7 @@ struct ExportedDeclaration {
                  "What the file leaves out, and why a new store would refuse it.", kIfSet}};
     }
 };
-runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeCall* node,
+runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeNodeCall* node,
                                                               DeclarationQuestion request);
 
 std::vector<Operation> export_operations();

@@ -12,8 +12,9 @@
 
 namespace hamster::admin::declare {
 
-Result<Survey> Survey::of(const meta::View& view, const transfer::Declaration& declaration) {
-    Survey survey;
+Result<DeclarationIndex> DeclarationIndex::of(const meta::View& view,
+                                              const transfer::Declaration& declaration) {
+    DeclarationIndex survey;
     TRY_ASSIGN(survey.grants, iam::GrantIndex::of(view));
     for (const transfer::DeclaredBucket& bucket : declaration.buckets) {
         if (bucket.settings.contains(proto::BucketSetting::kPolicy))
@@ -26,25 +27,25 @@ Result<Survey> Survey::of(const meta::View& view, const transfer::Declaration& d
     return survey;
 }
 
-iam::Outcome<> Attempt::object(std::string why, Yields yields) {
-    if (!is_start && yields == Yields::kToStart) return wrong(std::move(why));
-    if (!is_start && !is_forced) return wrong(why + ". If you mean it, add -force");
+iam::Outcome<> PlanContext::object(std::string why, WarnOnly warn_only) {
+    if (!is_start && warn_only == WarnOnly::kAtStart) return invalid_input(std::move(why));
+    if (!is_start && !is_forced) return invalid_input(why + ". If you mean it, add -force");
     warnings.insert(std::move(why));
     return {};
 }
 
-iam::Outcome<> Attempt::check_mistakes(std::string_view document, access::PolicyKind kind) {
+iam::Outcome<> PlanContext::check_mistakes(std::string_view document, access::PolicyKind kind) {
     const auto policy = access::parse_policy(document, kind);
     if (!policy) return {};  // it is empty: the reader of the file has refused all others
     const auto meant = access::check_mistakes(*policy);
     if (meant) return {};
     std::string why = meant.error().what;
     if (meant.error().line != 0) why.erase(0, why.find(": ") + 2);  // not a line of the file
-    return object(std::move(why), Yields::kToStart);
+    return object(std::move(why), WarnOnly::kAtStart);
 }
 
-std::vector<proto::Command> Attempt::commands(const transfer::Description& now,
-                                              const transfer::Description& goal) const {
+std::vector<proto::Command> PlanContext::commands(const transfer::Description& now,
+                                                  const transfer::Description& goal) const {
     std::vector<proto::Command> all;
     for (auto& step : transfer::steps_between(now, goal, node->identities->key_maker())) {
         all.push_back(std::move(step.command));
@@ -52,8 +53,9 @@ std::vector<proto::Command> Attempt::commands(const transfer::Description& now,
     return all;
 }
 
-Result<std::optional<iam::Newcomer>> Attempt::newcomer_in(const proto::Command& command) const {
-    TRY_ASSIGN(auto newcomer, iam::newcomer_in(view, command));
+Result<std::optional<iam::NewPrincipal>> PlanContext::new_principal_in(
+    const proto::Command& command) const {
+    TRY_ASSIGN(auto newcomer, iam::new_principal_in(view, command));
     if (!newcomer) return std::nullopt;
     newcomer->index = &survey->grants;
     newcomer->is_spared = [own = &survey->own_policies](const std::string& holder) {
@@ -62,14 +64,15 @@ Result<std::optional<iam::Newcomer>> Attempt::newcomer_in(const proto::Command& 
     return newcomer;
 }
 
-std::unexpected<iam::Fault> wrong(std::string why) {
+std::unexpected<iam::Fault> invalid_input(std::string why) {
     return iam::refuse(iam::kInvalidInput, std::move(why));
 }
 
 iam::Outcome<std::string> id_of_user(const meta::View& view, const std::string& name) {
     if (name == "root") return std::string(base::UserId{}.view());
     TRY_ASSIGN(const auto user, view.user_by_name(name));
-    if (!user) return wrong(fmt::format("there is no user {}: declare it under `users`", name));
+    if (!user)
+        return invalid_input(fmt::format("there is no user {}: declare it under `users`", name));
     return user->user_id();
 }
 

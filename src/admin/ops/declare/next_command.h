@@ -20,7 +20,7 @@
 #include "access/policy.h"
 #include "admin/operation.h"
 #include "iam/fault.h"
-#include "iam/namesakes.h"
+#include "iam/stale_grants.h"
 #include "meta/view/view.h"
 #include "transfer/declaration/declaration.h"
 #include "transfer/site/description.h"
@@ -29,16 +29,17 @@ namespace hamster::admin::declare {
 
 // Indexes that are built once for a whole declaration, so that the cost of applying it is linear in
 // the sizes of the file and the store.
-struct Survey {
+struct DeclarationIndex {
     iam::GrantIndex grants;
-    // the iam::OldGrant::holder of each policy that it declares
+    // the iam::StaleGrant::holder of each policy that it declares
     std::set<std::string> own_policies;
 
-    static Result<Survey> of(const meta::View& view, const transfer::Declaration& declaration);
+    static Result<DeclarationIndex> of(const meta::View& view,
+                                       const transfer::Declaration& declaration);
 };
 
 // The inputs and the collected warnings of one attempt to plan a resource's command.
-struct Attempt {
+struct PlanContext {
     Backend* node;
     const transfer::Declaration* declaration;
     meta::View view;
@@ -51,22 +52,22 @@ struct Attempt {
     bool is_start = false;  // a node is starting, and must still accept the file that it had
     bool defers_retention_limit = false;               // max-retention is set after the buckets
     std::set<std::string> may_pass_retention_limit{};  // the buckets that need this deferral
-    std::shared_ptr<const Survey> survey{};
+    std::shared_ptr<const DeclarationIndex> survey{};
 
     // object() reports something that earlier releases accepted. It is an error, but only a warning
-    // at a node's start. With `kToForce`, -force also makes it a warning: a store can reach that
-    // state by itself, and its export must be applicable.
-    enum class Yields : std::uint8_t { kToStart, kToForce };
-    iam::Outcome<> object(std::string why, Yields yields);
+    // at a node's start. With `kAtStartOrForced`, -force also makes it a warning: a store can reach
+    // that state by itself, and its export must be applicable.
+    enum class WarnOnly : std::uint8_t { kAtStart, kAtStartOrForced };
+    iam::Outcome<> object(std::string why, WarnOnly warn_only);
     // For a policy that changes: refuses what access::check_mistakes() finds. A start only warns.
     iam::Outcome<> check_mistakes(std::string_view document, access::PolicyKind kind);
 
     // Returns the commands that turn `now` into `goal`.
     [[nodiscard]] std::vector<proto::Command> commands(const transfer::Description& now,
                                                        const transfer::Description& goal) const;
-    // As iam::newcomer_in(): finds a new identity that could inherit the grants of an earlier one
-    // with its name. Grants in the declaration's own policies are intended, and are kept.
-    [[nodiscard]] Result<std::optional<iam::Newcomer>> newcomer_in(
+    // As iam::new_principal_in(): finds a new identity that could inherit the grants of an earlier
+    // one with its name. Grants in the declaration's own policies are intended, and are kept.
+    [[nodiscard]] Result<std::optional<iam::NewPrincipal>> new_principal_in(
         const proto::Command& command) const;
 };
 
@@ -74,17 +75,17 @@ struct Attempt {
 // to a ChangeAccess. Of a PutMasterKey, only the name is used.
 using Next = iam::Outcome<proto::Command>;
 
-Next next_command(Attempt& at, const transfer::DeclaredCluster& wanted);
-Next next_command(Attempt& at, const transfer::DeclaredMasterKey& wanted);
-Next next_command(Attempt& at, const transfer::DeclaredWebhook& wanted);
-Next next_command(Attempt& at, const transfer::DeclaredRemote& wanted);
-Next next_command(Attempt& at, const transfer::DeclaredEntity& wanted);
-Next next_command(Attempt& at, const std::string& user, const transfer::DeclaredKey& wanted);
-Next next_command(Attempt& at, const transfer::DeclaredBucket& wanted);
+Next next_command(PlanContext& at, const transfer::DeclaredCluster& wanted);
+Next next_command(PlanContext& at, const transfer::DeclaredMasterKey& wanted);
+Next next_command(PlanContext& at, const transfer::DeclaredWebhook& wanted);
+Next next_command(PlanContext& at, const transfer::DeclaredRemote& wanted);
+Next next_command(PlanContext& at, const transfer::DeclaredEntity& wanted);
+Next next_command(PlanContext& at, const std::string& user, const transfer::DeclaredKey& wanted);
+Next next_command(PlanContext& at, const transfer::DeclaredBucket& wanted);
 // Checks whom a role trusts. Call it when all entities exist, because roles may trust each other.
-iam::Outcome<> check_trusted(Attempt& at, const transfer::DeclaredEntity& role);
+iam::Outcome<> check_trusted(PlanContext& at, const transfer::DeclaredEntity& role);
 
-std::unexpected<iam::Fault> wrong(std::string why);
+std::unexpected<iam::Fault> invalid_input(std::string why);
 // Also resolves the name "root".
 iam::Outcome<std::string> id_of_user(const meta::View& view, const std::string& name);
 // Compares two JSON texts, ignoring whitespace and the order of members.

@@ -8,7 +8,7 @@
 #include "admin/backend.h"
 #include "admin/ops/declare/next_command.h"
 #include "admin/ops/declare/safeguards.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 #include "meta/feed/values.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/view/feed_targets.h"
@@ -48,7 +48,7 @@ Outcome<> resolve_webhooks(const meta::View& view, proto::Notifications* rules) 
     for (auto& rule : *rules->mutable_rules()) {
         TRY_ASSIGN(const auto target, meta::feed_target(view, rule.webhook()));
         if (!target) {
-            return wrong(
+            return invalid_input(
                 fmt::format("there is no webhook {}: declare it under `webhooks`", rule.webhook()));
         }
         TRY_ASSIGN(const auto types, s3::events::types_of(rule, target->webhook().dialect()));
@@ -61,14 +61,14 @@ Outcome<> check_remotes(const meta::View& view, const proto::Replication& rules)
     for (const auto& rule : rules.rules()) {
         TRY_ASSIGN(const auto remote, meta::remote_named(view, rule.remote()));
         if (remote) continue;
-        return wrong(
+        return invalid_input(
             fmt::format("there is no remote {}: declare it under `remotes`", rule.remote()));
     }
     return {};
 }
 
 // As the store would have it.
-Outcome<BucketSetting> resolved(const Attempt& at, BucketSetting setting) {
+Outcome<BucketSetting> resolved(const PlanContext& at, BucketSetting setting) {
     if (setting.has_lifecycle()) {
         setting.mutable_lifecycle()->set_day_ms(at.node->feed->context().s3->lifecycle_day_ms);
     } else if (setting.has_notifications()) {
@@ -90,7 +90,7 @@ Outcome<BucketSetting> resolved(const Attempt& at, BucketSetting setting) {
 // What a bucket is, and is to be.
 class BucketGoal {
   public:
-    BucketGoal(Attempt* at, DeclaredBucket wanted) : at_(at), wanted_(std::move(wanted)) {}
+    BucketGoal(PlanContext* at, DeclaredBucket wanted) : at_(at), wanted_(std::move(wanted)) {}
 
     Next next() {
         TRY_ASSIGN(cluster_, at_->view.settings());
@@ -132,19 +132,20 @@ class BucketGoal {
         TRY_ASSIGN(const proto::BucketCounters counters, at_->view.counters(id_));
         guards_data_ = counters.versions() > 0 && !at_->is_forced;
         if (wanted_.region && *wanted_.region != stored.region()) {
-            return wrong(fmt::format("its region is {}, and cannot change", stored.region()));
+            return invalid_input(
+                fmt::format("its region is {}, and cannot change", stored.region()));
         }
         if (!wanted_.owner) return {};
         TRY_ASSIGN(const std::string owner, id_of_user(at_->view, *wanted_.owner));
         if (owner == stored.owner()) return {};
-        return wrong(
+        return invalid_input(
             "it has another owner, who cannot change: leave `owner` out, and give access "
             "by a policy");
     }
 
     Outcome<> begin() {
         if (!s3::is_valid_new_bucket_name(wanted_.name)) {
-            return wrong("S3 allows no new bucket of this name: choose another one");
+            return invalid_input("S3 allows no new bucket of this name: choose another one");
         }
         at_->node->identities->key_maker().random->fill(id_.raw);
         id_.raw = base::uuid_v7(at_->node->metadata->stamp_now(), id_.raw);
@@ -160,7 +161,7 @@ class BucketGoal {
     Outcome<> set_lock() {
         if (!wanted_.lock) return {};
         if (is_weaker(*wanted_.lock, now_.lock())) {
-            return wrong(fmt::format(
+            return invalid_input(fmt::format(
                 "its default retention is {}, and apply weakens no lock. If you mean it, use `aws "
                 "s3api put-object-lock-configuration`",
                 meta::text_of(now_.lock())));
@@ -175,9 +176,10 @@ class BucketGoal {
         const proto::Versioning next = *wanted_.versioning;
         const bool ends =
             goal_.versioning() == proto::VERSIONING_ENABLED && next != proto::VERSIONING_ENABLED;
-        if (ends && goal_.has_lock()) return wrong("a bucket with object lock needs versioning");
+        if (ends && goal_.has_lock())
+            return invalid_input("a bucket with object lock needs versioning");
         if (ends && next == proto::VERSIONING_NEVER) {
-            return wrong("versioning is on, and can only be `suspended`");
+            return invalid_input("versioning is on, and can only be `suspended`");
         }
         if (ends && guards_data_) {
             return needs_force("with versioning suspended, writes can replace data for good");
@@ -187,7 +189,8 @@ class BucketGoal {
     }
 
     static Outcome<> needs_force(const std::string& why) {
-        return wrong(why + ", and the bucket is not empty. To agree, run `hamster apply -force`");
+        return invalid_input(why +
+                             ", and the bucket is not empty. To agree, run `hamster apply -force`");
     }
 
     // A Deny keeps the name of a user who is deleted, so an export can name one.
@@ -198,7 +201,7 @@ class BucketGoal {
         if (policy && !at_->is_start) {
             TRY_ASSIGN(std::string unknown, s3::unknown_principal(at_->view, *policy));
             if (unknown == checked.error().message)
-                return at_->object(std::move(unknown), Attempt::Yields::kToForce);
+                return at_->object(std::move(unknown), PlanContext::WarnOnly::kAtStartOrForced);
         }
         return std::unexpected(checked.error());
     }
@@ -210,7 +213,7 @@ class BucketGoal {
             TRY(at_->check_mistakes(setting.policy().document(), access::PolicyKind::kBucket));
         }
         if (const auto fits = s3::ops::check_size_of_setting(setting); !fits) {
-            TRY(at_->object(fits.error().message, Attempt::Yields::kToStart));
+            TRY(at_->object(fits.error().message, PlanContext::WarnOnly::kAtStart));
         }
         const auto* const rule =
             rule_that_deletes_more(setting.lifecycle(), setting_in(now_, kind).lifecycle());
@@ -223,7 +226,7 @@ class BucketGoal {
             if (!key) {
                 TRY(at_->object(
                     fmt::format("there is no master key {}: declare it under `master-keys`", name),
-                    Attempt::Yields::kToForce));
+                    PlanContext::WarnOnly::kAtStartOrForced));
             } else if (key->disabled()) {
                 at_->warnings.insert(
                     fmt::format("writes fail while the master key {} is disabled", name));
@@ -231,13 +234,13 @@ class BucketGoal {
         }
         if ((setting.has_replicas() || setting.has_replication()) &&
             goal_.versioning() != proto::VERSIONING_ENABLED) {
-            return wrong("replication needs `versioning: true`");
+            return invalid_input("replication needs `versioning: true`");
         }
         const auto ownership = setting_in(goal_, BucketSetting::kOwnership).ownership().rule();
         if ((kind == BucketSetting::kAcl || kind == BucketSetting::kOwnership) &&
             ownership == proto::Ownership::ENFORCED &&
             s3::ops::is_shared(setting_in(goal_, BucketSetting::kAcl).acl(), goal_.owner())) {
-            return wrong(
+            return invalid_input(
                 "its ACL gives access to others: that needs the `object-ownership` "
                 "BucketOwnerPreferred or ObjectWriter");
         }
@@ -265,7 +268,7 @@ class BucketGoal {
                                                    : "the bucket's `block-public-access`";
         if (changes && !is_named &&
             (blocks_all || (setting.has_acl() ? block.blocks_acls() : block.blocks_policy()))) {
-            return wrong(
+            return invalid_input(
                 fmt::format("this would make it public, which {} forbids. To keep it closed, write "
                             "`block-public-access: true` {}",
                             who, is_of_cluster ? "under `settings`" : "for it"));
@@ -285,7 +288,7 @@ class BucketGoal {
             return {};
         }
         if (s3::is_public(setting_in(goal_, BucketSetting::kAcl).acl())) {
-            return wrong("its ACL makes more public than `public` says: write `acl: none`");
+            return invalid_input("its ACL makes more public than `public` says: write `acl: none`");
         }
         at_->warnings.insert(
             "objects with a public ACL stay public, until `block-public-access` has `ignore-acls`");
@@ -352,7 +355,7 @@ class BucketGoal {
         return next;
     }
 
-    Attempt* at_;
+    PlanContext* at_;
     DeclaredBucket wanted_;
     proto::ClusterSettings cluster_;
     base::BucketId id_{};
@@ -363,7 +366,7 @@ class BucketGoal {
 
 }  // namespace
 
-Next next_command(Attempt& at, const DeclaredBucket& wanted) {
+Next next_command(PlanContext& at, const DeclaredBucket& wanted) {
     return BucketGoal(&at, wanted).next();
 }
 

@@ -9,7 +9,7 @@
 #include "admin/ops/feed/webhooks.h"
 #include "admin/ops/master_keys.h"
 #include "admin/ops/transfer/remotes.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/view/usage.h"
 #include "transfer/jobs.h"
@@ -21,10 +21,11 @@ namespace {
 using proto::ClusterSettings;
 
 // The limit cuts the default retention of buckets.
-iam::Outcome<> check_retention_limit(const Attempt& at, const ClusterSettings& now,
+iam::Outcome<> check_retention_limit(const PlanContext& at, const ClusterSettings& now,
                                      const ClusterSettings& goal) {
     if (transfer::are_alike(now.max_retention(), goal.max_retention())) return {};
-    if (at.caller != nullptr) return wrong(needs_socket("the setting max-retention").context);
+    if (at.caller != nullptr)
+        return invalid_input(socket_only_error("the setting max-retention").context);
     const std::uint64_t now_ms = at.node->metadata->date_now();
     proto::ObjectLock longest;
     longest.set_mode(proto::RETENTION_COMPLIANCE);
@@ -35,7 +36,7 @@ iam::Outcome<> check_retention_limit(const Attempt& at, const ClusterSettings& n
     for (const proto::Bucket& bucket : buckets) {
         if (!meta::why_too_long(goal, bucket.lock(), now_ms)) continue;
         if (at.may_pass_retention_limit.contains(bucket.name())) continue;
-        return wrong(fmt::format(
+        return invalid_input(fmt::format(
             "max-retention would shorten the default retention of the bucket {}, and apply weakens "
             "no lock. If you mean it, use `hamster settings set` with -force",
             bucket.name()));
@@ -43,7 +44,7 @@ iam::Outcome<> check_retention_limit(const Attempt& at, const ClusterSettings& n
     return {};
 }
 
-iam::Outcome<> check_settings(Attempt& at, const transfer::DeclaredCluster& wanted,
+iam::Outcome<> check_settings(PlanContext& at, const transfer::DeclaredCluster& wanted,
                               const ClusterSettings& now, const ClusterSettings& goal) {
     for (const auto& [number, line] : wanted.named) {
         at.line = line;
@@ -70,7 +71,7 @@ std::optional<std::string> value_of(const std::optional<transfer::DeclaredSecret
 
 }  // namespace
 
-Next next_command(Attempt& at, const transfer::DeclaredCluster& wanted) {
+Next next_command(PlanContext& at, const transfer::DeclaredCluster& wanted) {
     transfer::Description now;
     TRY_ASSIGN(*now.cluster.mutable_settings(), at.view.settings());
     TRY_ASSIGN(*now.cluster.mutable_root_quota(), meta::quota_of(at.view, base::UserId{}));
@@ -99,7 +100,7 @@ Next next_command(Attempt& at, const transfer::DeclaredCluster& wanted) {
     return next;
 }
 
-Next next_command(Attempt& at, const transfer::DeclaredMasterKey& wanted) {
+Next next_command(PlanContext& at, const transfer::DeclaredMasterKey& wanted) {
     TRY_ASSIGN(const auto key, at.view.master_key(wanted.name));
     proto::Command next;
     if (!key) {
@@ -116,7 +117,7 @@ Next next_command(Attempt& at, const transfer::DeclaredMasterKey& wanted) {
     return next;
 }
 
-Next next_command(Attempt& at, const transfer::DeclaredWebhook& wanted) {
+Next next_command(PlanContext& at, const transfer::DeclaredWebhook& wanted) {
     const WebhookRequest request{.name = wanted.name,
                                  .url = value_of(wanted.url),
                                  .dialect = wanted.dialect,
@@ -127,7 +128,7 @@ Next next_command(Attempt& at, const transfer::DeclaredWebhook& wanted) {
     return plan_webhook(at.view, at.node->feed->context(), request, &at.changes_secret);
 }
 
-Next next_command(Attempt& at, const transfer::DeclaredRemote& wanted) {
+Next next_command(PlanContext& at, const transfer::DeclaredRemote& wanted) {
     RemoteRequest request{.name = wanted.name,
                           .url = wanted.url,
                           .access_key_id = wanted.access_key_id,

@@ -10,11 +10,11 @@
 #include "admin/ops/access.h"
 #include "admin/ops/chosen_pairs.h"
 #include "admin/ops/declare/next_command.h"
-#include "crypto/sealed_for.h"
-#include "iam/giving.h"
+#include "crypto/seal_contexts.h"
 #include "iam/key_names.h"
 #include "iam/key_origins.h"
 #include "iam/open_roles.h"
+#include "iam/privilege_escalation.h"
 #include "iam/stops.h"
 #include "iam/token_rules.h"
 #include "iam/web_token.h"
@@ -33,13 +33,13 @@ using transfer::DeclaredEntity;
 constexpr std::uint32_t kUsualSessionS = 3600;  // as CreateRole
 
 // If it is named, faults from here on are on its line.
-bool turn_to(Attempt& at, const DeclaredEntity& wanted, int field) {
+bool turn_to(PlanContext& at, const DeclaredEntity& wanted, int field) {
     const auto named = wanted.named.find(field);
     at.line = named != wanted.named.end() ? named->second : wanted.line;
     return named != wanted.named.end();
 }
 
-Outcome<Entity> new_entity(const Attempt& at, const Entity& wanted) {
+Outcome<Entity> new_entity(const PlanContext& at, const Entity& wanted) {
     Entity entity;
     entity.set_kind(wanted.kind());
     entity.set_id(at.node->identities->key_maker().new_id());
@@ -51,7 +51,7 @@ Outcome<Entity> new_entity(const Attempt& at, const Entity& wanted) {
     return entity;
 }
 
-Outcome<> resolve_holdings(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+Outcome<> resolve_holdings(PlanContext& at, const DeclaredEntity& wanted, const Entity& old,
                            Entity* next) {
     if (turn_to(at, wanted, Entity::kGroupsFieldNumber)) {
         next->clear_groups();
@@ -64,7 +64,8 @@ Outcome<> resolve_holdings(Attempt& at, const DeclaredEntity& wanted, const Enti
     if (names_policies) {
         next->clear_attached();
         for (const std::string& name : wanted.entity.attached()) {
-            if (name == "ownbuckets") return wrong("for ownbuckets, write `own-buckets: true`");
+            if (name == "ownbuckets")
+                return invalid_input("for ownbuckets, write `own-buckets: true`");
             TRY_ASSIGN(const Entity policy, managed_policy_named(at.view, name));
             TRY(iam::attach(next, policy));
         }
@@ -82,7 +83,7 @@ Outcome<> resolve_holdings(Attempt& at, const DeclaredEntity& wanted, const Enti
 }
 
 // A file that lists the policies of a disabled group is not meant to enable its members again.
-void keep_disabled(Attempt& at, const Entity& old, Entity* next) {
+void keep_disabled(PlanContext& at, const Entity& old, Entity* next) {
     const int place = iam::place_of(old.inline_policies(), access::kDisablingPolicy);
     if (place < 0 || iam::place_of(next->inline_policies(), access::kDisablingPolicy) >= 0) return;
     *next->add_inline_policies() = old.inline_policies(place);
@@ -110,11 +111,11 @@ void keep_spelling(const Entity& old, Entity* next) {
     if (is_same_json(old.keys(), next->keys())) next->set_keys(old.keys());
 }
 
-Outcome<> complete_policy(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+Outcome<> complete_policy(PlanContext& at, const DeclaredEntity& wanted, const Entity& old,
                           Entity* next) {
     *next->mutable_versions() = old.versions();
     if (!turn_to(at, wanted, Entity::kVersionsFieldNumber) || wanted.entity.versions().empty()) {
-        if (old.versions().empty()) return wrong("a new policy needs its statements");
+        if (old.versions().empty()) return invalid_input("a new policy needs its statements");
         return {};
     }
     const std::string& document = wanted.entity.versions(0).document();
@@ -124,7 +125,7 @@ Outcome<> complete_policy(Attempt& at, const DeclaredEntity& wanted, const Entit
     return iam::add_version(next, document, at.node->metadata->clocks_now());
 }
 
-Outcome<> complete_sign_in(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+Outcome<> complete_sign_in(PlanContext& at, const DeclaredEntity& wanted, const Entity& old,
                            Entity* next) {
     const proto::SignIn& declared = wanted.entity.sign_in();
     const iam::KeyMaker& keys = at.node->identities->key_maker();
@@ -148,10 +149,11 @@ Outcome<> complete_sign_in(Attempt& at, const DeclaredEntity& wanted, const Enti
     return {};
 }
 
-Outcome<> complete_provider(Attempt& at, const DeclaredEntity& wanted, const Entity& old,
+Outcome<> complete_provider(PlanContext& at, const DeclaredEntity& wanted, const Entity& old,
                             Entity* next) {
     if (!old.issuer().empty() && old.issuer() != wanted.entity.issuer()) {
-        return wrong(fmt::format("the store has it as {}: remove that one first", old.issuer()));
+        return invalid_input(
+            fmt::format("the store has it as {}: remove that one first", old.issuer()));
     }
     TRY(iam::set_issuer(next, wanted.entity.issuer()));
     if (turn_to(at, wanted, Entity::kAudiencesFieldNumber)) {
@@ -164,21 +166,22 @@ Outcome<> complete_provider(Attempt& at, const DeclaredEntity& wanted, const Ent
         next->set_is_approved(true);
     }
     if (next->is_approved() && !old.is_approved()) {
-        if (!iam::is_root_or_socket(at.caller)) return wrong("only root can approve a provider");
+        if (!iam::is_root_or_socket(at.caller))
+            return invalid_input("only root can approve a provider");
         // The approval must not cover a client that somebody else has configured there unnoticed.
         next->clear_sign_in();
         if (!wanted.named.contains(Entity::kTokenRulesFieldNumber)) next->clear_token_rules();
     }
     if (turn_to(at, wanted, Entity::kKeysFieldNumber) && !next->keys().empty()) {
         const auto keys = iam::parse_key_set(next->keys());
-        if (!keys) return wrong(keys.error().context);
+        if (!keys) return invalid_input(keys.error().context);
     }
     if (turn_to(at, wanted, Entity::kSignInFieldNumber)) {
         TRY(complete_sign_in(at, wanted, old, next));
     }
     if (next->has_sign_in() && next->sign_in().roles().empty() &&
         iam::token_rule_for(*next, next->sign_in().client_id()) == nullptr) {
-        return wrong("`sign-in` needs `roles`, or a rule in `tokens` for its client");
+        return invalid_input("`sign-in` needs `roles`, or a rule in `tokens` for its client");
     }
     turn_to(at, wanted, Entity::kTokenRulesFieldNumber);
     return iam::check_token_rules(*next);
@@ -201,7 +204,7 @@ Outcome<proto::DescribedEntity> described_entity(const meta::View& view, Entity 
 
 // A role opens to everybody at a provider through its trust policy together with the provider's
 // approval. Either change can come last, so both are checked.
-Outcome<> check_stays_closed(Attempt& at, const Entity& old, const Entity& next) {
+Outcome<> check_stays_closed(PlanContext& at, const Entity& old, const Entity& next) {
     std::vector<std::string> open;
     if (next.is_approved() && !old.is_approved()) {
         TRY_ASSIGN(open, iam::roles_open_to(at.view, next));
@@ -218,11 +221,11 @@ Outcome<> check_stays_closed(Attempt& at, const Entity& old, const Entity& next)
     return at.object(fmt::format("everybody who has an account at the provider could take the "
                                  "role {}: {}",
                                  open.front(), iam::kCloseOpenRole),
-                     Attempt::Yields::kToForce);
+                     PlanContext::WarnOnly::kAtStartOrForced);
 }
 
 // `replication accept` and `mc admin` go beyond IAM's limit, so an export can too.
-Outcome<> check_room_for_policies(Attempt& at, const Entity& old, const Entity& next) {
+Outcome<> check_room_for_policies(PlanContext& at, const Entity& old, const Entity& next) {
     const auto bytes = [](const Entity& one) {
         std::size_t sum = 0;
         for (const proto::Pair& policy : one.inline_policies()) sum += policy.value().size();
@@ -231,11 +234,11 @@ Outcome<> check_room_for_policies(Attempt& at, const Entity& old, const Entity& 
     if (bytes(next) <= bytes(old) || iam::check_inline_policies(next)) return {};
     return at.object(
         fmt::format("its inline policies can have {} characters together: use `policies`",
-                    iam::room_for_inline(next.kind())),
-        Attempt::Yields::kToForce);
+                    iam::inline_policy_quota(next.kind())),
+        PlanContext::WarnOnly::kAtStartOrForced);
 }
 
-Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next) {
+Outcome<> change_entity(PlanContext& at, const DeclaredEntity& wanted, Entity* next) {
     const Entity old = *next;
     copy_named(wanted.entity, wanted.named, next);
     if (next->path() != old.path()) {
@@ -251,7 +254,7 @@ Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next)
     } else if (old.kind() == Entity::PROVIDER) {
         TRY(complete_provider(at, wanted, old, next));
     } else if (old.kind() == Entity::ROLE && next->trust_policy().empty()) {
-        return wrong("a role needs a trust policy, which says who may assume it");
+        return invalid_input("a role needs a trust policy, which says who may assume it");
     }
     keep_spelling(old, next);
     at.line = wanted.line;
@@ -270,14 +273,14 @@ Outcome<> change_entity(Attempt& at, const DeclaredEntity& wanted, Entity* next)
 
 }  // namespace
 
-Next next_command(Attempt& at, const DeclaredEntity& wanted) {
+Next next_command(PlanContext& at, const DeclaredEntity& wanted) {
     TRY_ASSIGN(const auto stored, at.view.entity(wanted.entity.kind(), wanted.entity.name()));
     transfer::Description now;
     proto::DescribedEntity next;
     if (!stored) {
         TRY_ASSIGN(*next.mutable_entity(), new_entity(at, wanted.entity));
     } else if (stored->name() != wanted.entity.name()) {
-        return wrong(
+        return invalid_input(
             fmt::format("there is {} already: names must differ in more than upper and "
                         "lower case",
                         stored->name()));
@@ -288,7 +291,7 @@ Next next_command(Attempt& at, const DeclaredEntity& wanted) {
     TRY(change_entity(at, wanted, next.mutable_entity()));
     if (stored && stored->path() != next.entity().path()) {
         turn_to(at, wanted, Entity::kPathFieldNumber);
-        return wrong(
+        return invalid_input(
             fmt::format("its path is {}, and stays: policies name it by that", stored->path()));
     }
     if (wanted.quota) *next.mutable_quota() = *wanted.quota;
@@ -303,26 +306,27 @@ Next next_command(Attempt& at, const DeclaredEntity& wanted) {
     return commands.empty() ? proto::Command() : std::move(commands.front());
 }
 
-Outcome<> check_trusted(Attempt& at, const DeclaredEntity& role) {
+Outcome<> check_trusted(PlanContext& at, const DeclaredEntity& role) {
     if (!turn_to(at, role, Entity::kTrustPolicyFieldNumber)) return {};
     const auto policy =
         access::parse_policy(role.entity.trust_policy(), access::PolicyKind::kTrust);
     if (const auto good = policy.and_then(access::check_keys); !good)
-        return wrong(good.error().what);
+        return invalid_input(good.error().what);
     TRY_ASSIGN(std::string unknown, s3::unknown_principal(at.view, *policy));
     if (unknown.empty()) return {};
-    return at.is_start ? wrong(std::move(unknown))
-                       : at.object(std::move(unknown), Attempt::Yields::kToForce);
+    return at.is_start ? invalid_input(std::move(unknown))
+                       : at.object(std::move(unknown), PlanContext::WarnOnly::kAtStartOrForced);
 }
 
 // A new secret takes the place of the old one in one command, so the key keeps its limits.
-Next next_command(Attempt& at, const std::string& user, const transfer::DeclaredKey& wanted) {
+Next next_command(PlanContext& at, const std::string& user, const transfer::DeclaredKey& wanted) {
     TRY_ASSIGN(const std::string user_id, id_of_user(at.view, user));
     TRY_ASSIGN(const auto stored, at.view.credential(wanted.access_key_id));
     if (stored && (stored->user_id() != user_id || stored->has_session())) {
-        return wrong("somebody else has this access key: choose another one, or revoke it first");
+        return invalid_input(
+            "somebody else has this access key: choose another one, or revoke it first");
     }
-    if (!stored && !wanted.secret) return wrong("a new key needs its `secret-key`");
+    if (!stored && !wanted.secret) return invalid_input("a new key needs its `secret-key`");
     const proto::Credential old = stored.value_or(proto::Credential());
     KeyPair pair{wanted.access_key_id, {}};
     if (stored) {
@@ -334,7 +338,7 @@ Next next_command(Attempt& at, const std::string& user, const transfer::Declared
         TRY_ASSIGN(const bool is_revoked,
                    iam::was_revoked(at.view, at.node->identities->key_maker(), pair));
         if (is_revoked && !at.is_forced) {
-            return wrong(
+            return invalid_input(
                 "this key was revoked: take it out of the file, or give it a new secret. To set it "
                 "all the same, add -force");
         }

@@ -9,9 +9,9 @@
 
 #include "admin/backend.h"
 #include "admin/ops/declare/difference.h"
-#include "base/letters.h"
-#include "iam/giving.h"
-#include "meta/apply/rehearsal.h"
+#include "base/ascii_case.h"
+#include "iam/privilege_escalation.h"
+#include "meta/apply/dry_run.h"
 #include "meta/schema/retention_limit.h"
 #include "transfer/declaration/of_store.h"
 #include "transfer/site/description_text.h"
@@ -24,14 +24,14 @@ using proto::Entity;
 
 template <class Declared>
 Item item_of(std::string kind, std::string name, const Declared& one) {
-    return {{std::move(kind), std::move(name)}, one.line, [&one](Attempt& at) {
+    return {{std::move(kind), std::move(name)}, one.line, [&one](PlanContext& at) {
                 return next_command(at, one);
             }};
 }
 
 // The new buckets whose default retention is longer than the file's own max-retention allows. The
 // export of a store whose limit was lowered has such buckets.
-Result<std::set<std::string>> new_buckets_beyond_limit(const Attempt& at) {
+Result<std::set<std::string>> new_buckets_beyond_limit(const PlanContext& at) {
     const std::uint64_t now_ms = at.node->metadata->date_now();
     std::set<std::string> names;
     for (const transfer::DeclaredBucket& one : at.declaration->buckets) {
@@ -45,7 +45,7 @@ Result<std::set<std::string>> new_buckets_beyond_limit(const Attempt& at) {
 
 // Each comes after what it refers to. A key that is switched off comes before its user's new
 // rights, and a new key when everything is ready for it.
-Result<std::vector<Item>> items_of(const Attempt& start) {
+Result<std::vector<Item>> items_of(const PlanContext& start) {
     const transfer::Declaration& all = *start.declaration;
     const meta::View& view = start.view;
     std::vector<Item> items;
@@ -54,7 +54,7 @@ Result<std::vector<Item>> items_of(const Attempt& start) {
         TRY_ASSIGN(const auto holder, view.user_by_name(user.entity.name()));
         for (const auto& key : user.keys) {
             (holder && key.is_inactive == true ? items : last)
-                .push_back({{"key", key.access_key_id}, key.line, [&user, &key](Attempt& at) {
+                .push_back({{"key", key.access_key_id}, key.line, [&user, &key](PlanContext& at) {
                                 return next_command(at, user.entity.name(), key);
                             }});
         }
@@ -63,11 +63,11 @@ Result<std::vector<Item>> items_of(const Attempt& start) {
     TRY_ASSIGN(const auto beyond_limit, new_buckets_beyond_limit(start));
     if (start.is_forced && !beyond_limit.empty()) {
         last.push_back(items.back());
-        last.back().plan = [&all, beyond_limit](Attempt& at) {
+        last.back().plan = [&all, beyond_limit](PlanContext& at) {
             at.may_pass_retention_limit = beyond_limit;
             return next_command(at, all.cluster);
         };
-        items.back().plan = [&all](Attempt& at) {
+        items.back().plan = [&all](PlanContext& at) {
             at.defers_retention_limit = true;
             return next_command(at, all.cluster);
         };
@@ -87,11 +87,11 @@ Result<std::vector<Item>> items_of(const Attempt& start) {
     return items;
 }
 
-Result<void> warn_of_old_grants(Attempt& at, const proto::Command& command) {
-    TRY_ASSIGN(const auto newcomer, at.newcomer_in(command));
+Result<void> warn_of_old_grants(PlanContext& at, const proto::Command& command) {
+    TRY_ASSIGN(const auto newcomer, at.new_principal_in(command));
     if (!newcomer) return {};
-    TRY_ASSIGN(const auto grants, iam::old_grants(at.view, *newcomer));
-    for (const iam::OldGrant& grant : grants) {
+    TRY_ASSIGN(const auto grants, iam::find_stale_grants(at.view, *newcomer));
+    for (const iam::StaleGrant& grant : grants) {
         at.warnings.insert(
             "it does not get the access that an earlier one of this name had to the " +
             grant.holder);
@@ -101,7 +101,7 @@ Result<void> warn_of_old_grants(Attempt& at, const proto::Command& command) {
 
 class Planner {
   public:
-    explicit Planner(const Attempt* start)
+    explicit Planner(const PlanContext* start)
         : start_(start), rehearsal_(start->view, start->node->metadata->stamp_now()) {}
 
     Result<Plan> plan(const std::string& source) && {
@@ -121,7 +121,7 @@ class Planner {
   private:
     Result<void> rehearse_all(const std::vector<Item>& items) {
         for (const Item& item : items) {
-            Attempt at = attempt();
+            PlanContext at = attempt();
             const Result<void> done = rehearse(item, at);
             if (done) continue;
             if (done.error().code == Code::kIo) return std::unexpected(done.error());
@@ -141,19 +141,19 @@ class Planner {
         if (!counts_.contains(put.kind())) {
             TRY_ASSIGN(counts_[put.kind()], view.count_entities(put.kind()));
         }
-        const auto fits = iam::check_room_for(put.kind(), counts_[put.kind()]++);
+        const auto fits = iam::check_entity_quota(put.kind(), counts_[put.kind()]++);
         if (!fits) return std::unexpected(fits.error().as_error());
         return {};
     }
 
-    [[nodiscard]] Attempt attempt() const {
-        Attempt at = *start_;
+    [[nodiscard]] PlanContext attempt() const {
+        PlanContext at = *start_;
         at.view = rehearsal_.view();
         return at;
     }
 
-    Result<void> rehearse(const Item& item, Attempt& at) {
-        for (int made = 0; made < kMostCommandsOfThing; ++made) {
+    Result<void> rehearse(const Item& item, PlanContext& at) {
+        for (int made = 0; made < kMostCommandsOfResource; ++made) {
             TRY_ASSIGN(proto::Command command, item.next(at));
             if (command.body_case() == proto::Command::BODY_NOT_SET) {
                 for (const std::string& text : at.warnings)
@@ -200,7 +200,7 @@ class Planner {
         }
         for (const auto& one : start_->declaration->entities) {
             if (one.entity.kind() != Entity::ROLE || !changed.contains(one.entity.name())) continue;
-            Attempt at = attempt();
+            PlanContext at = attempt();
             if (const auto good = check_trusted(at, one); !good) {
                 faults_.push_back(
                     {at.line, fmt::format("role {}: {}", one.entity.name(), good.error().message)});
@@ -211,23 +211,24 @@ class Planner {
         }
     }
 
-    [[nodiscard]] Result<std::map<ThingName, std::string>> texts_in(const meta::View& view) const {
+    [[nodiscard]] Result<std::map<ResourceName, std::string>> texts_in(
+        const meta::View& view) const {
         return transfer::declaration_of(view, *start_->node->identities->key_maker().secrets)
-            .transform(texts_of_things);
+            .transform(texts_of_resources);
     }
 
     Result<void> describe(const std::vector<Item>& named) {
         TRY_ASSIGN(auto before, texts_in(start_->view));
         TRY_ASSIGN(auto after, plan_.items.empty() ? before : texts_in(rehearsal_.view()));
         for (AppliedChange& change : plan_.answer.changes) {
-            const ThingName name{change.thing.kind, change.thing.name};
+            const ResourceName name{change.thing.kind, change.thing.name};
             change.is_new = !before.contains(name);
             const std::vector<std::string> lines = changed_lines(before[name], after[name]);
             change.lines.insert(change.lines.begin(), lines.begin(), lines.end());
         }
-        auto declared = texts_of_things(*start_->declaration);
+        auto declared = texts_of_resources(*start_->declaration);
         for (const Item& item : named) {
-            const ThingName name{item.thing.kind, item.thing.name};
+            const ResourceName name{item.thing.kind, item.thing.name};
             if (before.erase(name) == 0 || item.line == 0) continue;
             // Who deletes the line `public` or `lifecycle` may think that this ends it.
             const auto kept = fields_not_named(name.first, after[name], declared[name]);
@@ -241,8 +242,8 @@ class Planner {
         return {};
     }
 
-    const Attempt* start_;
-    meta::Rehearsal rehearsal_;
+    const PlanContext* start_;
+    meta::DryRun rehearsal_;
     Plan plan_;
     std::map<Entity::Kind, std::size_t> counts_;
     std::vector<transfer::DeclarationFault> faults_;
@@ -250,12 +251,12 @@ class Planner {
 
 }  // namespace
 
-Result<proto::Command> Item::next(Attempt& at) const {
+Result<proto::Command> Item::next(PlanContext& at) const {
     at.line = line;
     at.changes_secret = false;
     Next command = plan(at);
     if (!command) return std::unexpected(command.error().as_error());
-    const auto allowed = iam::check_giving(at.view, at.caller, *command);
+    const auto allowed = iam::check_privilege_escalation(at.view, at.caller, *command);
     if (!allowed) return std::unexpected(allowed.error().as_error());
     if (command->has_change_access()) {
         TRY_ASSIGN(*command->mutable_change_access()->mutable_revision(),
@@ -264,11 +265,11 @@ Result<proto::Command> Item::next(Attempt& at) const {
     return std::move(*command);
 }
 
-Result<Plan> plan_of(const Attempt& start, const std::string& source) {
+Result<Plan> plan_of(const PlanContext& start, const std::string& source) {
     return Planner(&start).plan(source);
 }
 
-Result<std::vector<transfer::DeclarationFault>> faults_of(const Attempt& start) {
+Result<std::vector<transfer::DeclarationFault>> faults_of(const PlanContext& start) {
     return Planner(&start).faults();
 }
 

@@ -15,7 +15,7 @@
 namespace hamster::admin::declare {
 
 // The most commands for one resource. A bucket needs the most, one for each of its settings.
-inline constexpr int kMostCommandsOfThing = 32;
+inline constexpr int kMostCommandsOfResource = 32;
 
 inline constexpr const char* kSecretChanges = "~ a secret changes";  // a line of a difference
 
@@ -23,11 +23,11 @@ inline constexpr const char* kSecretChanges = "~ a secret changes";  // a line o
 struct Item {
     DeclaredThing thing;
     std::uint32_t line;
-    std::function<Next(Attempt&)> plan;
+    std::function<Next(PlanContext&)> plan;
 
     // Returns the next command, ready to be proposed. Fails if it would grant a right that the
     // caller may not grant.
-    Result<proto::Command> next(Attempt& at) const;
+    Result<proto::Command> next(PlanContext& at) const;
 };
 
 struct Plan {
@@ -35,9 +35,9 @@ struct Plan {
     std::vector<Item> items;  // one for each of its changes
 };
 // Fails with `kInvalid` and a text that lists all faults.
-Result<Plan> plan_of(const Attempt& start, const std::string& source);
+Result<Plan> plan_of(const PlanContext& start, const std::string& source);
 // Returns only the faults for which plan_of() would refuse the declaration.
-Result<std::vector<transfer::DeclarationFault>> faults_of(const Attempt& start);
+Result<std::vector<transfer::DeclarationFault>> faults_of(const PlanContext& start);
 
 // Returns the reason of a command's result that is not OK, as text.
 std::string why_refused(const proto::Answer& answer);

@@ -188,8 +188,8 @@ std::vector<DiskStatus> disk_statuses(const proto::ClusterStatus::Member& member
     return all;
 }
 
-std::vector<DiskStatus> with_places(std::vector<DiskStatus> own,
-                                    const std::vector<DiskStatus>& of_leader) {
+std::vector<DiskStatus> with_layout_state(std::vector<DiskStatus> own,
+                                          const std::vector<DiskStatus>& of_leader) {
     for (DiskStatus& disk : own) {
         const auto told = std::ranges::find(of_leader, disk.disk_id, &DiskStatus::disk_id);
         if (told == of_leader.end()) continue;
@@ -219,14 +219,14 @@ MirrorStatus mirror_status(const proto::MirrorHealth& told) {
     return out;
 }
 
-std::string whereabouts_text(const DiskStatus& disk) {
+std::string disk_location_text(const DiskStatus& disk) {
     std::vector<std::string> facts{disk.path, disk.device,
                                    disk.serial.empty() ? "" : "serial " + disk.serial};
     std::erase(facts, "");
     return facts.empty() ? disk.disk : fmt::format("{} ({})", disk.disk, fmt::join(facts, ", "));
 }
 
-std::string fate_text(const DiskStatus& disk) {
+std::string shard_outlook_text(const DiskStatus& disk) {
     if (disk.is_empty() && disk.replaced_by.empty()) {
         return "its shards are on other disks now: replace or remove it";
     }
@@ -257,7 +257,7 @@ std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disk
     }
     std::vector<std::string> unseen;
     for (const DiskStatus& disk : disks) {
-        if (disk.device.starts_with(runtime::kUnseenPool) &&
+        if (disk.device.starts_with(runtime::kUnresolvedPoolPrefix) &&
             disk.same_device_as.size() + 1 < disks.size())
             unseen.push_back(disk.disk);
     }

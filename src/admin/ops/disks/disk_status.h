@@ -145,14 +145,14 @@ bool is_out_of_use(const proto::DiskHealth& disk);
 std::vector<DiskStatus> disk_statuses(const proto::ClusterStatus::Member& member);
 // Adds the disks' state in the layout, as the leader reported it, to `own`: the node's current view
 // of its disks.
-std::vector<DiskStatus> with_places(std::vector<DiskStatus> own,
-                                    const std::vector<DiskStatus>& of_leader);
+std::vector<DiskStatus> with_layout_state(std::vector<DiskStatus> own,
+                                          const std::vector<DiskStatus>& of_leader);
 
 // Returns a text such as "n1/d3 (/mnt/disk3, /dev/sdd, serial ZX31)".
-std::string whereabouts_text(const DiskStatus& disk);
+std::string disk_location_text(const DiskStatus& disk);
 // Says what happens to the shards of a disk that is down or being drained. Empty if nothing is
 // known.
-std::string fate_text(const DiskStatus& disk);
+std::string shard_outlook_text(const DiskStatus& disk);
 // Returns a note for each device that several of these disks share, and one if that is not known.
 std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks);
 

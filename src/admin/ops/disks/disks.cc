@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "admin/alarms/alarm_watch.h"
+#include "admin/alarms/alarm_monitor.h"
 #include "admin/backend.h"
 #include "admin/declare.h"
 #include "admin/ops/cluster_status.h"
@@ -61,18 +61,18 @@ Result<void> check_has_no_replacement(const cluster::Roster& roster, const Named
 
 }  // namespace
 
-Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request) {
+Task<Result<DiskList>> list_disks(WholeNodeCall* call, DisksRequest request) {
     CO_TRY_ASSIGN(const base::NodeId only, co_await owner_named(call, request.node));
     ClusterStatus status = co_await cluster_status_for_alarms(call);
     DiskList list{.incomplete = status.error.value_or("")};
     if (!status.view && only != call->facts.node)
         co_return fail(Code::kUnavailable, list.incomplete);
-    const MemberStatus self = call->whole->alarms->look_at_self();
+    const MemberStatus self = call->whole->alarms->own_status();
     LeaderView view = std::move(status.view).value_or(LeaderView{.members = {self}});
     for (MemberStatus& member : view.members) {
         if (!request.node.empty() && member.node_id != only.hex()) continue;
         if (member.node_id == self.node_id) {
-            member.disks = with_places(self.disks, member.disks);
+            member.disks = with_layout_state(self.disks, member.disks);
             member.mirrors = self.mirrors;
         }
         list.nodes.push_back({member.node, member.host, !member.is_down(), std::move(member.disks),
@@ -85,7 +85,7 @@ Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request) {
 Task<Result<FreePaths>> list_free_paths(DiskCall* node, DisksRequest request) {
     CO_TRY_ASSIGN(auto found, co_await owner_named(node, request.node));
     DiskOrder order{.action = "free"};
-    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, found, std::move(order)));
+    CO_TRY_ASSIGN(auto outcome, co_await run_on_disk_owner(node, found, std::move(order)));
     co_return std::move(outcome.free);
 }
 
@@ -95,7 +95,7 @@ Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request) {
                     .path = request.path,
                     .is_from_shell = request.caller == nullptr,
                     .same_device = request.same_device};
-    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, found, std::move(order)));
+    CO_TRY_ASSIGN(auto outcome, co_await run_on_disk_owner(node, found, std::move(order)));
     co_return std::move(outcome.added);
 }
 
@@ -107,13 +107,13 @@ Task<Result<AddedDisk>> replace_disk(DiskCall* node, ReplaceDiskRequest request)
                     .disk_id = old.id.hex(),
                     .is_from_shell = request.caller == nullptr,
                     .same_device = request.same_device};
-    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, old.node, std::move(order)));
+    CO_TRY_ASSIGN(auto outcome, co_await run_on_disk_owner(node, old.node, std::move(order)));
     co_return std::move(outcome.added);
 }
 
 Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request) {
     CO_TRY_ASSIGN(const NamedDisk disk, co_await find_named_disk(node, request.node, request.disk));
-    CO_TRY_ASSIGN(const cluster::DrainPlan plan, co_await node->cluster->keeper().disks().drain(
+    CO_TRY_ASSIGN(const cluster::DrainPlan plan, co_await node->cluster->controller().disks().drain(
                                                      disk.id, request.agreed, node->changes()));
     DiskDrain answer{disk.name, disk.id.hex(), !plan.must_ask() || request.agreed};
     if (answer.draining) co_return answer;
@@ -130,14 +130,14 @@ Task<Result<DiskDrain>> drain_disk(DiskCall* node, DrainDiskRequest request) {
 
 Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest request) {
     CO_TRY_ASSIGN(const NamedDisk disk, co_await find_named_disk(node, request.node, request.disk));
-    CO_TRY(co_await node->cluster->keeper().disks().undrain(disk.id, node->changes()));
+    CO_TRY(co_await node->cluster->controller().disks().undrain(disk.id, node->changes()));
     co_return DiskDrain{disk.name, disk.id.hex()};
 }
 
 Task<Result<DiskRemoval>> remove_disk(DiskCall* node, RemoveDiskRequest request) {
     CO_TRY_ASSIGN(const NamedDisk disk, co_await find_named_disk(node, request.node, request.disk));
     DiskRemoval answer{disk.name, disk.id.hex(), disk.path, true};
-    cluster::DiskVerbs& verbs = node->cluster->keeper().disks();
+    cluster::DiskAdmin& verbs = node->cluster->controller().disks();
     if (!request.lost) {
         CO_TRY(co_await verbs.remove(disk.id, node->changes()));
         co_return answer;
@@ -169,7 +169,7 @@ Task<Result<AcceptedDisk>> accept_disk(DiskCall* node, AcceptDiskRequest request
             fmt::format("{} has several disks: name one, as `hamster disk list` shows it",
                         node->facts.name));
     }
-    CO_TRY_ASSIGN(auto outcome, co_await ask_owner(node, owner, std::move(order)));
+    CO_TRY_ASSIGN(auto outcome, co_await run_on_disk_owner(node, owner, std::move(order)));
     co_return std::move(outcome.accepted);
 }
 
@@ -179,7 +179,7 @@ std::vector<Operation> disks_operations() {
                           accept_disk,
                           "Take a disk as healthy, as it is now; try it again if it is down")
             .logged_as("took a disk as healthy"),
-        declare_operation("ListDisks", "POST /v1/disks", kReads | kLongAnswer | kAfterStart,
+        declare_operation("ListDisks", "POST /v1/disks", kReads | kLongResponse | kAfterStart,
                           list_disks, "Show the disks of all nodes"),
         declare_operation("ListFreePaths", "POST /v1/disks/free", kReads | kAfterStart,
                           list_free_paths,

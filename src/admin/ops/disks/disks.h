@@ -58,7 +58,7 @@ struct DiskList {
     }
 };
 // Here an empty `node` means all.
-runtime::Task<Result<DiskList>> list_disks(WholeCall* call, DisksRequest request);
+runtime::Task<Result<DiskList>> list_disks(WholeNodeCall* call, DisksRequest request);
 
 // An empty directory that can become a disk.
 struct FreePath {

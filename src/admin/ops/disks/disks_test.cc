@@ -66,7 +66,7 @@ TEST_F(DisksOfAMember, WithoutTheLeaderNoneIsCalledEmpty) {
     const std::vector<DiskStatus> of_leader = disk_statuses(member);
     member.clear_disks();
     EXPECT_EQ(second().state, "draining");
-    EXPECT_EQ(with_places(disk_statuses(member), of_leader)[1].state, "drained");
+    EXPECT_EQ(with_layout_state(disk_statuses(member), of_leader)[1].state, "drained");
 }
 
 TEST_F(DisksOfAMember, TheAlarmNamesWhatWasSeenLastAndWhatHappensNext) {

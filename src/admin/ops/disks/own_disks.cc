@@ -97,7 +97,7 @@ Error error_of_owner(Error error, const std::string& name) {
 
 }  // namespace
 
-Task<Result<DiskOutcome>> ask_owner(DiskCall* node, base::NodeId owner, DiskOrder order) {
+Task<Result<DiskOutcome>> run_on_disk_owner(DiskCall* node, base::NodeId owner, DiskOrder order) {
     if (owner == node->facts.node) co_return co_await carry_out_here(node, std::move(order));
     const std::string name = node->cluster->roster().name_of(owner);
     if (order.same_device) {
@@ -111,7 +111,7 @@ Task<Result<DiskOutcome>> ask_owner(DiskCall* node, base::NodeId owner, DiskOrde
     co_return disk_message_in<DiskOutcome>(*answer);
 }
 
-Task<Result<std::string>> answer_disks(Backend* node, std::string payload) {
+Task<Result<std::string>> serve_disks(Backend* node, std::string payload) {
     if (node->state != State::kServing)
         co_return fail(Code::kUnavailable, "the node starts or stops");
     CO_TRY_ASSIGN(DiskOrder order, disk_message_in<DiskOrder>(payload));

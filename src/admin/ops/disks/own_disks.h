@@ -30,8 +30,9 @@ struct DiskOutcome {
 };
 
 // Performs the request on the node `owner`, which may be this node.
-runtime::Task<Result<DiskOutcome>> ask_owner(DiskCall* node, base::NodeId owner, DiskOrder order);
+runtime::Task<Result<DiskOutcome>> run_on_disk_owner(DiskCall* node, base::NodeId owner,
+                                                     DiskOrder order);
 // Serves the RPC cluster::kDisks.
-runtime::Task<Result<std::string>> answer_disks(Backend* node, std::string payload);
+runtime::Task<Result<std::string>> serve_disks(Backend* node, std::string payload);
 
 }  // namespace hamster::admin

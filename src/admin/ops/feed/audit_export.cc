@@ -7,12 +7,12 @@
 
 #include "admin/declare.h"
 #include "admin/ops/feed/events.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "crypto/certificate_pem.h"
 #include "feed/export/backlog.h"
 #include "feed/export/exporter.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 #include "feed/record_names.h"
 #include "feed/target_secrets.h"
 #include "meta/replica/sealed_proposal.h"
@@ -200,7 +200,7 @@ Task<Result<AuditExportState>> replace_export(FeedCall* node, StoredExport old,
     }
     Result<void> left;
     if (old.is_on() && (has_moved || target.audit_export().is_off())) {
-        left = co_await node->feed->exporter().take_leave(old.target, old.cursor);
+        left = co_await node->feed->exporter().write_final_files(old.target, old.cursor);
     }
     auto state = co_await get_audit_export(node, Nothing{});
     if (state && !left) {
@@ -257,7 +257,7 @@ Task<Result<AuditExportState>> set_audit_export(FeedCall* node, AuditExportReque
     CO_TRY_ASSIGN(proto::TargetSecrets secrets,
                   plan_export_secrets(node->feed->context(), old,
                                       std::move(request.secret_access_key), &target));
-    const auto lock = co_await node->feed->exporter().try_out(&target, secrets);
+    const auto lock = co_await node->feed->exporter().test_destination(&target, secrets);
     if (!lock) co_return fail(lock.error(), "nothing was changed");
     auto state = co_await replace_export(node, std::move(old), target, std::move(secrets));
     CO_TRY(state);

@@ -11,7 +11,7 @@
 #include "admin/http_server.h"
 #include "admin/ops/metadata_calls.h"
 #include "admin/wording/records.h"
-#include "base/moments.h"
+#include "base/time_input.h"
 #include "base/units.h"
 #include "feed/record_json.h"
 #include "feed/record_names.h"
@@ -98,7 +98,7 @@ std::optional<Events> break_at(const meta::View& view, const meta::FeedPosition&
 // The record of the first recovery at `from` or later; nullopt: there is none.
 Result<std::optional<meta::FeedEntry>> next_recovery(const meta::View& view, std::uint64_t from) {
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
+    for (const proto::Recovery& recovery : meta::feed_jumps(recoveries)) {
         if (recovery.feed_next() < from) continue;
         auto entry = meta::feed_entry(view, recovery.feed_next());
         if (!entry && entry.error().code == Code::kContradiction) continue;
@@ -195,13 +195,13 @@ struct AuditTimes {
 };
 
 Result<AuditTimes> times_of_audit(const AuditRequest& request, std::uint64_t now_ms) {
-    AuditTimes times{base::parse_moment(request.since, now_ms),
-                     base::parse_moment(request.until, now_ms)};
+    AuditTimes times{base::parse_point_in_time(request.since, now_ms),
+                     base::parse_point_in_time(request.until, now_ms)};
     const bool is_since_wrong = !request.since.empty() && !times.since_ms;
     if (is_since_wrong || (!request.until.empty() && !times.until_ms)) {
         return fail(Code::kInvalid,
                     fmt::format("`{}` is no time: {}", is_since_wrong ? "since" : "until",
-                                base::kMomentForms));
+                                base::kPointInTimeForms));
     }
     if (times.until_ms && base::names_whole_day(request.until)) *times.until_ms += base::kDayInMs;
     if (times.since_ms && times.until_ms && *times.since_ms >= *times.until_ms) {
@@ -253,7 +253,7 @@ Result<AuditPage> audit_page_in(const meta::View& view, const AuditRequest& requ
         page.bucket_exists = bucket.has_value();
     }
     TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
-    for (const proto::Recovery& recovery : meta::feed_leaps(recoveries)) {
+    for (const proto::Recovery& recovery : meta::feed_jumps(recoveries)) {
         if (recovery.feed_next() < among.from) continue;
         page.recoveries.push_back(base::iso8601(view.shown_date(recovery.at_ms())));
     }
@@ -351,10 +351,10 @@ Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request) {
 
 std::vector<Operation> events_operations() {
     return {
-        declare_operation("ReadEvents", "POST /v1/events", kReads | kAfterStart | kLongAnswer,
+        declare_operation("ReadEvents", "POST /v1/events", kReads | kAfterStart | kLongResponse,
                           read_events,
                           "Read the records of all changes in their order, from a sequence on"),
-        declare_operation("SearchAudit", "POST /v1/audit", kReads | kAfterStart | kLongAnswer,
+        declare_operation("SearchAudit", "POST /v1/audit", kReads | kAfterStart | kLongResponse,
                           search_audit, "Find out who changed what, and when; the newest first"),
     };
 }

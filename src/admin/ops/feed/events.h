@@ -207,7 +207,7 @@ struct AuditRequest {
     std::string subject{};
     std::string cause{};
     std::string operation{};
-    std::string since{};  // these two as base::parse_moment() reads them
+    std::string since{};  // these two as base::parse_point_in_time() reads them
     std::string until{};  // before this moment; a day without a time counts as a whole
     std::uint64_t limit = 100;
     std::optional<std::uint64_t> before{};  // the `next` of the last answer
@@ -269,7 +269,7 @@ struct AuditPage {
     }
 };
 // Validates the request as far as that is possible without a node and a clock. Its times must be in
-// a form that base::parse_moment() reads. No I/O.
+// a form that base::parse_point_in_time() reads. No I/O.
 Result<void> check_audit_request(const AuditRequest& request);
 runtime::Task<Result<AuditPage>> search_audit(EventsCall* node, AuditRequest request);
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "admin/ops/feed/events.h"
-#include "base/moments.h"
+#include "base/time_input.h"
 #include "base/units.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed.h"
@@ -36,7 +36,7 @@ Result<void> set_feed_limit(const SettingRequest& request, proto::ClusterSetting
         settings->set_feed_bytes(bytes);
         return {};
     }
-    const std::uint64_t ms = base::parse_span_ms(request.value).value_or(0);
+    const std::uint64_t ms = base::parse_duration_ms(request.value).value_or(0);
     if (!is_default && (ms < meta::kLeastFeedAgeMs || ms > meta::kMostFeedAgeMs)) {
         return fail(Code::kInvalid,
                     fmt::format("it is a time from {} to {}, such as 12h, 180d or 2y, or default",
@@ -71,7 +71,8 @@ Result<void> change_feed_setting(const meta::View& view, const SettingRequest& r
     TRY(set_feed_limit(request, settings));
     const meta::FeedLimits after = meta::feed_limits(*settings);
     if (after.bytes >= before.bytes && after.age_ms >= before.age_ms) return {};
-    if (request.caller != nullptr) return std::unexpected(needs_socket("lowering " + request.name));
+    if (request.caller != nullptr)
+        return std::unexpected(socket_only_error("lowering " + request.name));
     if (request.agreed) return {};
     if (after.bytes < before.bytes) {
         const std::uint64_t bytes = head.bytes_so_far() - head.bytes_before();

@@ -8,15 +8,15 @@
 #include "admin/declare.h"
 #include "admin/ops/feed/events.h"
 #include "admin/wording/restores.h"
-#include "base/moments.h"
-#include "feed/readers.h"
+#include "base/time_input.h"
+#include "feed/feed_consumers.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/restore.h"
-#include "meta/view/past_walk.h"
+#include "meta/view/point_in_time_walk.h"
 #include "meta/view/restores.h"
 #include "meta/view/usage.h"
 #include "s3/ops/version_ids.h"
@@ -62,10 +62,10 @@ Result<feed::BucketMoment> moment_to_restore(const BucketToRestore& bucket, cons
     if (request.prefix.size() > meta::kMaxKeyBytes) {
         return fail(Code::kInvalid, "the prefix is longer than any key can be");
     }
-    const auto at_ms = base::parse_moment(request.to, now_ms);
+    const auto at_ms = base::parse_point_in_time(request.to, now_ms);
     if (!at_ms) {
         return fail(Code::kInvalid,
-                    fmt::format("\"{}\" is no time: {}", request.to, base::kMomentForms));
+                    fmt::format("\"{}\" is no time: {}", request.to, base::kPointInTimeForms));
     }
     if (*at_ms > now_ms) {
         return fail(Code::kInvalid,
@@ -79,7 +79,7 @@ Result<feed::BucketMoment> moment_to_restore(const BucketToRestore& bucket, cons
 // Looks only at the first keys: it guards against a mistyped time.
 Result<bool> had_any_version(const meta::View& view, const feed::BucketMoment& moment) {
     constexpr std::size_t kMostCost = 300'000;  // about 100,000 keys
-    meta::PastWalk walk(&view, moment.bucket, moment.prefix);
+    meta::PointInTimeWalk walk(&view, moment.bucket, moment.prefix);
     while (walk.cost() < kMostCost) {
         TRY_ASSIGN(const auto key, walk.key());
         if (!key) break;
@@ -192,8 +192,9 @@ Result<RestorePreview> preview_of(const meta::View& view, const BucketToRestore&
             meta::is_locked(*planned.then, now_ms, false)) {
             ++preview.locked_before;
         }
-        preview.expires_old_versions = preview.expires_old_versions ||
-                                       !meta::noncurrent_looks(rules, planned.key, now_ms).empty();
+        preview.expires_old_versions =
+            preview.expires_old_versions ||
+            !meta::noncurrent_check_times(rules, planned.key, now_ms).empty();
     }
     preview.counts = counts_of_restore(counts);
     preview.unknown_before = time_if_set(page.unknown_before_ms);
@@ -331,7 +332,7 @@ Result<std::vector<RunningRestore>> restores_for_status(const meta::View& view) 
 std::vector<Operation> restore_operations() {
     return {
         declare_operation("PreviewRestore", "POST /v1/restore/preview",
-                          kReads | kAfterStart | kLongAnswer, preview_restore,
+                          kReads | kAfterStart | kLongResponse, preview_restore,
                           "Say what a restore of a bucket to a past moment would change")
             .needs("admin:GetRestore"),
         declare_operation("BeginRestore", "POST /v1/restore/begin", kChanges | kAfterStart,

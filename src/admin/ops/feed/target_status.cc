@@ -20,7 +20,7 @@ std::uint64_t target_seconds_since(std::uint64_t then_ms, std::uint64_t now_ms) 
 
 base::Collector of_targets(const std::vector<TargetStatus>* targets,
                            std::uint64_t TargetStatus::* figure, double unit = 1) {
-    return [=](base::Collected& out) {
+    return [=](base::SeriesSink& out) {
         for (const TargetStatus& target : *targets) {
             out.add({target.name}, static_cast<double>(target.*figure) / unit);
         }
@@ -69,7 +69,7 @@ Result<std::vector<TargetStatus>> target_statuses(const meta::View& view, std::u
     return all;
 }
 
-void show_targets(base::Metrics* metrics, const std::vector<TargetStatus>* targets) {
+void register_target_gauges(base::Metrics* metrics, const std::vector<TargetStatus>* targets) {
     metrics->collect_gauges("hamster_target_waiting",
                             "Events that wait for a webhook, or records for the audit export",
                             {"target"}, of_targets(targets, &TargetStatus::waiting));

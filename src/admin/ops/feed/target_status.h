@@ -61,6 +61,6 @@ Result<TargetStatus> target_status(const meta::View& view, const proto::FeedTarg
 Result<std::vector<TargetStatus>> target_statuses(const meta::View& view, std::uint64_t now_ms);
 
 // Registers their gauges. `targets` outlives every snapshot of the metrics.
-void show_targets(base::Metrics* metrics, const std::vector<TargetStatus>* targets);
+void register_target_gauges(base::Metrics* metrics, const std::vector<TargetStatus>* targets);
 
 }  // namespace hamster::admin

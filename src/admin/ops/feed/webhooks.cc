@@ -13,16 +13,16 @@
 #include "admin/declare.h"
 #include "admin/ops/feed/events.h"
 #include "admin/ops/metadata_calls.h"
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "crypto/certificate_pem.h"
-#include "feed/readers.h"
+#include "feed/feed_consumers.h"
 #include "feed/target_secrets.h"
 #include "feed/webhooks/address.h"
-#include "feed/webhooks/proofs.h"
-#include "feed/webhooks/receiver.h"
+#include "feed/webhooks/authentication.h"
+#include "feed/webhooks/webhook_client.h"
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/feed.h"
 #include "meta/view/feed_targets.h"
@@ -163,7 +163,7 @@ Result<void> set_webhook_url(const WebhookRequest& request, WebhookDraft* draft)
         if (!draft->secrets.url().empty()) return {};
         return fail(Code::kInvalid, R"(a new webhook needs a "url")");
     }
-    const std::string_view text = base::without_blanks(*request.url);
+    const std::string_view text = base::trim_whitespace(*request.url);
     TRY_ASSIGN(const feed::WebhookAddress address, feed::parse_webhook_url(text));
     const http::Origin& origin = address.url.origin;
     const bool is_on_node = request.caller == nullptr;
@@ -386,7 +386,8 @@ Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context&
                                     WebhookRequest request, bool* changes_secret) {
     TRY_ASSIGN(const auto stored, meta::feed_target(view, request.name));
     TRY_ASSIGN(const WebhookDraft old, webhook_before(view, feed, request.name, !stored));
-    if (request.url && base::without_blanks(*request.url) == old.secrets.url()) request.url.reset();
+    if (request.url && base::trim_whitespace(*request.url) == old.secrets.url())
+        request.url.reset();
     WebhookDraft draft = old;
     TRY(set_webhook(request, &draft));
     *changes_secret =
@@ -398,9 +399,8 @@ Result<proto::Command> plan_webhook(const meta::View& view, const feed::Context&
 
 Task<Result<WebhookTest>> test_webhook(FeedCall* node, WebhookName request) {
     CO_TRY_ASSIGN(const WebhookRows rows, co_await load_webhook(node, request.name));
-    CO_TRY_ASSIGN(
-        const auto receiver,
-        feed::WebhookReceiver::open(&node->feed->context(), rows.target, rows.cursor.begun()));
+    CO_TRY_ASSIGN(const auto receiver, feed::WebhookClient::open(&node->feed->context(),
+                                                                 rows.target, rows.cursor.begun()));
     const runtime::Time begun = node->control->clock.now();
     feed::PostOutcome outcome = co_await receiver->post_test();
     const auto took =
@@ -454,7 +454,7 @@ Task<Result<Nothing>> remove_webhook(FeedCall* node, WebhookRemoval request) {
 
 std::vector<Operation> webhooks_operations() {
     return {
-        declare_operation("ListWebhooks", "GET /v1/webhooks", kReads | kAfterStart | kLongAnswer,
+        declare_operation("ListWebhooks", "GET /v1/webhooks", kReads | kAfterStart | kLongResponse,
                           list_webhooks,
                           "List the webhooks, what waits for them, and their buckets"),
         declare_operation("AddWebhook", "POST /v1/webhooks/add", kChanges | kAfterStart,

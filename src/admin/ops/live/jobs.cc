@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "admin/declare.h"
-#include "admin/ops/ask_members.h"
+#include "admin/ops/query_members.h"
 #include "base/node_names.h"
 #include "base/units.h"
 #include "cluster/transport/links.h"
@@ -89,10 +89,11 @@ std::string summary_of_jobs(const JobList& list) {
     return fmt::format("Jobs: {}{}.", fmt::join(parts, ", "), doubt);
 }
 
-JobList merged_jobs(const std::vector<FromNode<std::string>>& answers, const JobsRequest& request) {
+JobList merged_jobs(const std::vector<NodeReply<std::string>>& answers,
+                    const JobsRequest& request) {
     JobList list;
     bool has_leader = false;
-    for (const FromNode<std::string>& answer : answers) {
+    for (const NodeReply<std::string>& answer : answers) {
         auto [name, silent, reply] = json_reply<JobsOfNode>(answer);
         list.nodes.push_back({name});
         if (!silent.empty()) {
@@ -121,7 +122,7 @@ JobStatus job_status(const jobs::Status& job, std::string node) {
     JobStatus out{.name = job.name,
                   .subject = job.subject,
                   .node = std::move(node),
-                  .runs_on = job.who == jobs::Who::kLeader ? "leader" : "each-node",
+                  .runs_on = job.who == jobs::RunsOn::kLeader ? "leader" : "each-node",
                   .is_chore = job.is_chore,
                   .state = state_of_job(job),
                   .done = job.progress.done,
@@ -138,7 +139,7 @@ JobStatus job_status(const jobs::Status& job, std::string node) {
     return out;
 }
 
-Task<Result<std::string>> answer_jobs(JobsCall node) {
+Task<Result<std::string>> serve_jobs(JobsCall node) {
     JobsOfNode own{.leads = node.runner->leads()};
     for (const jobs::Status& job : node.runner->list()) {
         own.jobs.push_back(job_status(job, node.facts.name));
@@ -147,9 +148,9 @@ Task<Result<std::string>> answer_jobs(JobsCall node) {
 }
 
 Task<Result<JobList>> list_jobs(JobsCall* node, JobsRequest request) {
-    MembersQuestion question{.method = cluster::kJobs, .since = "0.13.0", .only = request.node};
+    MembersQuery question{.method = cluster::kJobs, .since = "0.13.0", .only = request.node};
     CO_TRY_ASSIGN(const auto answers,
-                  co_await ask_members(node, std::move(question), answer_jobs(*node)));
+                  co_await query_members(node, std::move(question), serve_jobs(*node)));
     auto merge = [&] { return merged_jobs(answers, request); };
     JobList list =
         co_await runtime::run_blocking(&node->control->pool, merge, runtime::WorkKind::kComputes);
@@ -166,8 +167,8 @@ std::vector<std::string> stalled_jobs(const jobs::Runner& runner) {
     return texts;
 }
 
-void show_jobs(base::Metrics* metrics, const jobs::Runner* runner) {
-    const auto collect = [runner](base::Collected& out) {
+void register_job_gauges(base::Metrics* metrics, const jobs::Runner* runner) {
+    const auto collect = [runner](base::SeriesSink& out) {
         std::map<std::pair<std::string, std::string>, double> counts;
         for (const jobs::Status& job : runner->list()) {
             if (!job.is_chore || job.is_stalled) ++counts[{job.name, state_of_job(job)}];
@@ -180,7 +181,7 @@ void show_jobs(base::Metrics* metrics, const jobs::Runner* runner) {
 
 std::vector<Operation> jobs_operations() {
     return {
-        declare_operation("ListJobs", "POST /v1/jobs", kReads | kAfterStart | kLongAnswer,
+        declare_operation("ListJobs", "POST /v1/jobs", kReads | kAfterStart | kLongResponse,
                           list_jobs, "Show the background work of all nodes"),
     };
 }

@@ -82,11 +82,11 @@ struct JobList {
 runtime::Task<Result<JobList>> list_jobs(JobsCall* node, JobsRequest request);
 
 // Serves the RPC cluster::kJobs, with which another node collects this node's jobs.
-runtime::Task<Result<std::string>> answer_jobs(JobsCall node);
+runtime::Task<Result<std::string>> serve_jobs(JobsCall node);
 // Returns the jobs that make no progress, for `Concerns.stalled_jobs` in the health report.
 std::vector<std::string> stalled_jobs(const jobs::Runner& runner);
 // Registers their gauge. `runner` outlives every snapshot of the metrics.
-void show_jobs(base::Metrics* metrics, const jobs::Runner* runner);
+void register_job_gauges(base::Metrics* metrics, const jobs::Runner* runner);
 
 std::vector<Operation> jobs_operations();
 

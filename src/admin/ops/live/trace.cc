@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "admin/declare.h"
-#include "admin/ops/ask_members.h"
-#include "base/letters.h"
+#include "admin/ops/query_members.h"
+#include "base/ascii_case.h"
 #include "cluster/cluster.h"
 
 namespace hamster::admin {
@@ -22,7 +22,7 @@ namespace {
 // Of one answer. The nodes share it, so a large cluster needs no more memory than a small one.
 constexpr std::size_t kMostTracedAtOnce = 3 * s3::kMostWatchedRequests;
 
-struct PlaceAtNode : s3::WatchPlace {
+struct PlaceAtNode : s3::WatchCursor {
     Fields fields() { return {{"run", &run}, {"next", &next}}; }
 };
 
@@ -61,7 +61,8 @@ Result<TraceCursor> parse_trace_cursor(std::string_view text) {
     return fail(Code::kInvalid, "`cursor` must be that of the answer before, or empty");
 }
 
-std::string own_trace(const s3::Trace::News& news, const std::string& name, std::size_t most) {
+std::string own_trace(const s3::Trace::PollResult& news, const std::string& name,
+                      std::size_t most) {
     const std::size_t too_many = news.requests.size() - std::min(most, news.requests.size());
     TraceOfNode own{.place = {news.place},
                     .dropped = news.dropped + too_many,
@@ -71,9 +72,9 @@ std::string own_trace(const s3::Trace::News& news, const std::string& name, std:
     return boost::json::serialize(to_json(std::move(own)));
 }
 
-TraceNews merged_traces(const std::vector<FromNode<std::string>>& answers, TraceCursor cursor) {
+TraceNews merged_traces(const std::vector<NodeReply<std::string>>& answers, TraceCursor cursor) {
     TraceNews news;
-    for (const FromNode<std::string>& answer : answers) {
+    for (const NodeReply<std::string>& answer : answers) {
         auto [name, silent, reply] = json_reply<TraceOfNode>(answer);
         if (silent.empty()) silent = reply.refusal;
         if (!silent.empty()) {
@@ -146,7 +147,7 @@ Result<s3::TraceFilter> trace_filter_of(const TraceRequest& request) {
     return filter;
 }
 
-Task<Result<std::string>> answer_trace(TraceCall node, std::string question) {
+Task<Result<std::string>> serve_trace(TraceCall node, std::string question) {
     boost::system::error_code ignored;
     CO_TRY_ASSIGN(const TraceRequest request,
                   from_json<TraceRequest>(boost::json::parse(question, ignored)));
@@ -169,9 +170,9 @@ Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request) {
     if (request.cursor.empty()) request.cursor = trace_cursor_text({node->control->random.next()});
     CO_TRY_ASSIGN(const TraceCursor cursor, parse_trace_cursor(request.cursor));
     const std::string payload = boost::json::serialize(to_json(std::move(request)));
-    MembersQuestion question{.method = cluster::kTrace, .since = "0.15.0", .payload = payload};
+    MembersQuery question{.method = cluster::kTrace, .since = "0.15.0", .payload = payload};
     CO_TRY_ASSIGN(const auto answers,
-                  co_await ask_members(node, std::move(question), answer_trace(*node, payload)));
+                  co_await query_members(node, std::move(question), serve_trace(*node, payload)));
     auto merge = [&] { return merged_traces(answers, cursor); };
     TraceNews news =
         co_await runtime::run_blocking(&node->control->pool, merge, runtime::WorkKind::kComputes);
@@ -181,7 +182,7 @@ Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request) {
 
 std::vector<Operation> trace_operations() {
     return {
-        declare_operation("TraceRequests", "POST /v1/trace", kReads | kAfterStart | kLongAnswer,
+        declare_operation("TraceRequests", "POST /v1/trace", kReads | kAfterStart | kLongResponse,
                           trace_requests,
                           "Watch the requests of all nodes, and see why one is refused"),
     };

@@ -20,7 +20,7 @@ inline constexpr std::array<std::string_view, 4> kTracedWays{"s3", "console", "a
 inline constexpr std::array<std::string_view, 6> kTracedPolicyKinds{"",    "identity", "session",
                                                                     "key", "bucket",   "trust"};
 
-struct TracedRequest : s3::Traced {
+struct TracedRequest : s3::TraceRecord {
     std::string node{};
     Fields fields() {
         return {
@@ -102,7 +102,7 @@ struct TraceNews {
 runtime::Task<Result<TraceNews>> trace_requests(TraceCall* node, TraceRequest request);
 
 // Serves the RPC cluster::kTrace, with which another node collects this node's requests.
-runtime::Task<Result<std::string>> answer_trace(TraceCall node, std::string question);
+runtime::Task<Result<std::string>> serve_trace(TraceCall node, std::string question);
 
 std::vector<Operation> trace_operations();
 

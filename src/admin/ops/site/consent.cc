@@ -7,9 +7,9 @@
 #include "admin/declare.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
-#include "meta/view/following.h"
 #include "meta/view/site.h"
 #include "meta/view/site_buckets.h"
+#include "meta/view/site_settings.h"
 
 namespace hamster::admin {
 
@@ -150,7 +150,7 @@ runtime::Task<Result<Nothing>> decide_consent(Call* node, ConsentDecision reques
 
 std::vector<Operation> consent_operations() {
     return {
-        declare_operation("ListSiteConsent", "POST /v1/site/consent", kReads | kLongAnswer,
+        declare_operation("ListSiteConsent", "POST /v1/site/consent", kReads | kLongResponse,
                           list_consent, "List what of the first site has not followed to this one"),
         declare_operation("DecideSiteConsent", "POST /v1/site/consent/decide", kChanges,
                           decide_consent,

@@ -25,7 +25,7 @@ std::unexpected<Error> refuse_in_role(const proto::Site& site) {
     }
 }
 
-Result<void> judge_site_token(const proto::Site& site, const base::ClusterId& self,
+Result<void> check_site_token(const proto::Site& site, const base::ClusterId& self,
                               const transfer::SiteToken& token, bool is_forced) {
     if (token.cluster == self) {
         return fail(Code::kConflict,

@@ -15,7 +15,7 @@ namespace hamster::admin {
 std::unexpected<Error> refuse_in_role(const proto::Site& site);
 // Checks whether the cluster `self` may become the second site with this pairing token. `is_forced`
 // allows it even if the other site may have older data.
-Result<void> judge_site_token(const proto::Site& site, const base::ClusterId& self,
+Result<void> check_site_token(const proto::Site& site, const base::ClusterId& self,
                               const transfer::SiteToken& token, bool is_forced);
 
 }  // namespace hamster::admin

@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "admin/ops/copies.h"
 #include "admin/ops/site/site_verdict.h"
 #include "admin/ops/site/sites.h"
+#include "admin/ops/store_copies.h"
 #include "meta/view/links.h"
 #include "transfer/jobs.h"
-#include "transfer/site/errands.h"
+#include "transfer/site/site_calls.h"
 
 namespace hamster::admin {
 
@@ -28,7 +28,7 @@ Result<SiteStatus> with_site_addresses(const meta::View& view, SiteStatus status
 
 // The second site cannot tell whether the sender that reaches it is the real first site or a copy.
 Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
-                                transfer::SiteStanding* here) {
+                                transfer::PairingStatus* here) {
     if (!meta::is_second_site(here->site)) return {};
     TRY_ASSIGN(const auto senders, second_senders(view, now_ms));
     const std::string first = base::hex_encode(base::as_bytes(here->site.peer()));
@@ -46,27 +46,27 @@ Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
 
 Result<SiteStatus> site_status(const meta::View& view, base::Metrics* metrics,
                                std::uint64_t now_ms) {
-    TRY_ASSIGN(transfer::SiteStanding here, transfer::standing_in(view, metrics, now_ms));
+    TRY_ASSIGN(transfer::PairingStatus here, transfer::pairing_status_in(view, metrics, now_ms));
     TRY(name_second_sender(view, now_ms, &here));
-    return with_site_addresses(view, judge_sites(here, now_ms));
+    return with_site_addresses(view, evaluate_sites(here, now_ms));
 }
 
 runtime::Task<Result<SiteStatus>> get_site(TransferCall* node, Nothing /*request*/) {
     const transfer::Context* const context = &node->transfers->context_for_admin();
-    auto here = co_await transfer::read_standing(context);
+    auto here = co_await transfer::read_pairing_status(context);
     CO_TRY(here);
     CO_TRY(name_second_sender(node->metadata->here(), node->metadata->stamp_now(), &*here));
-    const Result<void> may_send = jobs::pass_outlet(context->outlet);
+    const Result<void> may_send = jobs::check_egress_gate(context->egress_gate);
     if (!may_send && meta::is_first_site(here->site)) {
         here->news.set_error(may_send.error().context);
         here->news.set_failing_since_ms(node->metadata->stamp_now());
     }
-    if (judge_sites(*here, node->metadata->stamp_now()).ready) {
-        here = co_await transfer::hear_afresh(context, std::move(*here));
+    if (evaluate_sites(*here, node->metadata->stamp_now()).ready) {
+        here = co_await transfer::refresh_site_status(context, std::move(*here));
         CO_TRY(here);
     }
     co_return with_site_addresses(node->metadata->here(),
-                                  judge_sites(*here, node->metadata->stamp_now()));
+                                  evaluate_sites(*here, node->metadata->stamp_now()));
 }
 
 }  // namespace hamster::admin

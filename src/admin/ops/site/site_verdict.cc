@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <span>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "base/units.h"
 #include "meta/schema/site_versions.h"
 #include "transfer/site/alterations.h"
@@ -19,7 +19,7 @@ namespace {
 
 using base::count_text;
 using proto::Site;
-using transfer::SiteStanding;
+using transfer::PairingStatus;
 using Texts = std::vector<std::string>;
 
 constexpr std::uint64_t kSilentAfterSeconds = 60;  // four times Options::note_site_every_ms
@@ -50,7 +50,7 @@ std::string some_of(const Texts& names, std::uint64_t all) {
 
 std::string name_of(Site::Role role) { return base::lower_case(Site::Role_Name(role)); }
 
-void show_contact(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
+void show_contact(const PairingStatus& here, std::uint64_t now_ms, SiteStatus* status) {
     const proto::SiteNews& news = here.news;
     const proto::SiteBacklog& first = here.report.first();
     status->silent_seconds =
@@ -75,8 +75,8 @@ void show_counts(const proto::SiteReport& report, SiteStatus* status) {
     status->failed = first.failed();
     status->skipped = first.skipped();
     status->lag_seconds = first.lag_ms() / 1000;
-    status->is_sweeping = !transfer::knows_what_is_owed(report);
-    status->is_comparing = !transfer::has_description_followed(report);
+    status->is_sweeping = !transfer::has_complete_pending_counts(report);
+    status->is_comparing = !transfer::has_applied_description(report);
     status->unversioned = first.unversioned_buckets();
     status->unversioned_names = plain(first.unversioned());
     status->left_out = plain(first.left_out());
@@ -87,7 +87,7 @@ void show_counts(const proto::SiteReport& report, SiteStatus* status) {
     status->only_here = report.second().only_here();
 }
 
-void add_contact(const SiteStanding& here, const SiteStatus& status, Texts* out) {
+void add_contact(const PairingStatus& here, const SiteStatus& status, Texts* out) {
     const bool is_second = meta::is_second_site(here.site);
     const std::string_view other = is_second ? "first" : "second";
     if (status.ended) {
@@ -188,7 +188,7 @@ void add_notes(const SiteStatus& status, Texts* out) {
     }
 }
 
-ReportVerdict verdict_of(const SiteStanding& here, const SiteStatus& status, bool is_only_late) {
+ReportVerdict verdict_of(const PairingStatus& here, const SiteStatus& status, bool is_only_late) {
     const Site::Role first = here.report.first().role();
     if (status.nothing_missing) {
         Texts text{"Nothing is missing. Run `hamster site promote` at the second site."};
@@ -214,7 +214,7 @@ ReportVerdict verdict_of(const SiteStanding& here, const SiteStatus& status, boo
 }
 
 // Every fault is overdue at once, and every delay after an hour.
-void add_overdue(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
+void add_overdue(const PairingStatus& here, std::uint64_t now_ms, SiteStatus* status) {
     add_faults(*status, here.report, &status->overdue);
     const std::uint64_t since_ms = here.news.unsynced_since_ms();
     const std::uint64_t behind_s =
@@ -222,7 +222,7 @@ void add_overdue(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* sta
     if (behind_s >= meta::kMostSiteLagMs / 1000) add_delays(*status, &status->overdue);
 }
 
-void judge_pairing(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* status) {
+void judge_pairing(const PairingStatus& here, std::uint64_t now_ms, SiteStatus* status) {
     show_contact(here, now_ms, status);
     show_counts(here.report, status);
     add_contact(here, *status, &status->reasons);
@@ -247,7 +247,7 @@ void judge_pairing(const SiteStanding& here, std::uint64_t now_ms, SiteStatus* s
 }  // namespace
 }  // namespace site_verdict
 
-SiteStatus judge_sites(const transfer::SiteStanding& here, std::uint64_t now_ms) {
+SiteStatus evaluate_sites(const transfer::PairingStatus& here, std::uint64_t now_ms) {
     const proto::Site& site = here.site;
     SiteStatus status{.role = site_verdict::name_of(site.role()),
                       .read_only = meta::is_second_site(site) || meta::has_stepped_down(site),
@@ -272,13 +272,13 @@ SiteStatus judge_sites(const transfer::SiteStanding& here, std::uint64_t now_ms)
     return status;
 }
 
-std::vector<std::string> missing_at_promotion(const transfer::SiteStanding& here,
+std::vector<std::string> missing_at_promotion(const transfer::PairingStatus& here,
                                               std::uint64_t now_ms) {
     if (!meta::is_second_site(here.site)) {
         return {"What clients have written at the other site is missing here.",
                 "This ends the pairing. If the other site is promoted too, both take writes."};
     }
-    const SiteStatus status = judge_sites(here, now_ms);
+    const SiteStatus status = evaluate_sites(here, now_ms);
     if (!status.last_heard) return {"The first site was never heard: anything may be missing."};
     std::vector<std::string> missing;
     if (!status.nothing_missing) {

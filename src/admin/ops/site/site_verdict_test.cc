@@ -16,8 +16,8 @@ using Report = proto::SiteReport;
 
 constexpr std::uint64_t kHeardMs = 1'800'000'000'000;
 
-transfer::SiteStanding in_step(Site::Role own, Site::Role first) {
-    transfer::SiteStanding here;
+transfer::PairingStatus in_step(Site::Role own, Site::Role first) {
+    transfer::PairingStatus here;
     here.site.set_role(own);
     here.news.set_heard_ms(kHeardMs);
     here.report.mutable_first()->set_role(first);
@@ -27,9 +27,9 @@ transfer::SiteStanding in_step(Site::Role own, Site::Role first) {
     return here;
 }
 
-bool raises_alarm(const transfer::SiteStanding& here) {
+bool raises_alarm(const transfer::PairingStatus& here) {
     Alarms alarms;
-    raise_for_site(judge_sites(here, kHeardMs), &alarms);
+    raise_for_site(evaluate_sites(here, kHeardMs), &alarms);
     return !alarms.all().empty();
 }
 
@@ -52,11 +52,11 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
         [](Report& r) { r.mutable_second()->set_waiting(1); },
         [](Report& r) { r.mutable_second()->set_conflicts(1); }};
     for (const Site::Role first : {Site::FIRST, Site::HANDED_OVER}) {
-        EXPECT_TRUE(judge_sites(in_step(Site::SECOND, first), kHeardMs).ready);
+        EXPECT_TRUE(evaluate_sites(in_step(Site::SECOND, first), kHeardMs).ready);
         for (std::size_t i = 0; i < gaps.size(); ++i) {
-            transfer::SiteStanding here = in_step(Site::SECOND, first);
+            transfer::PairingStatus here = in_step(Site::SECOND, first);
             gaps[i](here.report);
-            const SiteStatus status = judge_sites(here, kHeardMs);
+            const SiteStatus status = evaluate_sites(here, kHeardMs);
             EXPECT_FALSE(status.ready || status.nothing_missing || status.reasons.empty()) << i;
             EXPECT_NE(status.verdict.tone, "ok") << i;
             // Errors and switches have alarms with times of their own.
@@ -69,7 +69,7 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
 
 TEST(SiteVerdict, AFaultIsAnAlarmAtOnceAndADelayAfterAnHour) {
     for (const Site::Role own : {Site::FIRST, Site::SECOND}) {
-        transfer::SiteStanding here = in_step(own, Site::FIRST);
+        transfer::PairingStatus here = in_step(own, Site::FIRST);
         here.report.mutable_first()->set_owed(1);
         here.report.mutable_first()->set_lag_ms(meta::kMostSiteLagMs - 1);
         EXPECT_FALSE(raises_alarm(here));
@@ -97,26 +97,27 @@ TEST(SiteVerdict, AFullListOfNewAlterationsCastsDoubtOnEachBucket) {
 
 TEST(SiteVerdict, SilenceEndsBothPromises) {
     const std::uint64_t later_ms = kHeardMs + 3'600'000;
-    EXPECT_FALSE(judge_sites(in_step(Site::SECOND, Site::FIRST), later_ms).ready);
+    EXPECT_FALSE(evaluate_sites(in_step(Site::SECOND, Site::FIRST), later_ms).ready);
     EXPECT_EQ(missing_at_promotion(in_step(Site::SECOND, Site::FIRST), later_ms).size(), 1U);
-    EXPECT_FALSE(judge_sites(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).nothing_missing);
+    EXPECT_FALSE(
+        evaluate_sites(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).nothing_missing);
     EXPECT_TRUE(missing_at_promotion(in_step(Site::SECOND, Site::HANDED_OVER), kHeardMs).empty());
     EXPECT_FALSE(missing_at_promotion(in_step(Site::SECOND, Site::HANDED_OVER), later_ms).empty());
 }
 
 TEST(SiteVerdict, AHandOverIsDoneWhenTheSecondKnowsIt) {
-    transfer::SiteStanding here = in_step(Site::HANDED_OVER, Site::HANDED_OVER);
-    EXPECT_FALSE(judge_sites(here, kHeardMs).nothing_missing);
+    transfer::PairingStatus here = in_step(Site::HANDED_OVER, Site::HANDED_OVER);
+    EXPECT_FALSE(evaluate_sites(here, kHeardMs).nothing_missing);
     here.report.set_told_role(Site::HANDED_OVER);
-    EXPECT_TRUE(judge_sites(here, kHeardMs).nothing_missing);
+    EXPECT_TRUE(evaluate_sites(here, kHeardMs).nothing_missing);
 }
 
 TEST(SiteVerdict, NamesWhatWasChosenWithoutControlCharacters) {
-    transfer::SiteStanding here = in_step(Site::SECOND, Site::FIRST);
+    transfer::PairingStatus here = in_step(Site::SECOND, Site::FIRST);
     here.report.mutable_first()->add_left_out("a\x1b[2J");
     here.report.mutable_second()->set_refused(2);
     EXPECT_EQ(
-        judge_sites(here, kHeardMs).verdict.text,
+        evaluate_sites(here, kHeardMs).verdict.text,
         "The second site can take over. Left out: a [2J. The second site has refused 2 changes.");
 }
 

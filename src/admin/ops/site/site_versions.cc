@@ -152,7 +152,7 @@ runtime::Task<Result<SiteAllowances>> list_site_allowances(Call* node, Nothing) 
 std::vector<Operation> site_versions_operations() {
     return {
         declare_operation("ListOnlyHere", "POST /v1/site/only-here",
-                          kReads | kAfterStart | kLongAnswer, list_only_here,
+                          kReads | kAfterStart | kLongResponse, list_only_here,
                           "List one page of the versions that only this second site has"),
         declare_operation("ListSiteAllowances", "GET /v1/site/allowances", kReads | kAfterStart,
                           list_site_allowances,

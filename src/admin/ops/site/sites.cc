@@ -11,16 +11,16 @@
 #include "admin/ops/site/site_verdict.h"
 #include "admin/ops/transfer/remotes.h"
 #include "http/url.h"
-#include "iam/giving.h"
 #include "iam/keys.h"
+#include "iam/privilege_escalation.h"
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/level.h"
 #include "meta/view/site_buckets.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 #include "transfer/replication/accepted.h"
-#include "transfer/site/errands.h"
 #include "transfer/site/pairing.h"
+#include "transfer/site/site_calls.h"
 
 namespace hamster::admin {
 
@@ -31,8 +31,8 @@ namespace {
 
 using proto::ChangeSite;
 using proto::Site;
+using transfer::PairingStatus;
 using transfer::site_step;
-using transfer::SiteStanding;
 
 const transfer::Context* context_of(const TransferCall* node) {
     return &node->transfers->context_for_admin();
@@ -49,8 +49,8 @@ Result<void> check_may_pair(const TransferCall* node, Caller caller) {
     return std::unexpected(fault.as_error());
 }
 
-Task<Result<SiteStanding>> standing_of(TransferCall* node) {
-    auto here = co_await transfer::read_standing(context_of(node));
+Task<Result<PairingStatus>> standing_of(TransferCall* node) {
+    auto here = co_await transfer::read_pairing_status(context_of(node));
     CO_TRY(here);
     CO_TRY_ASSIGN(const proto::Level level, node->metadata->here().level());
     if (level.level() >= meta::kHasSitesFrom) co_return here;
@@ -83,7 +83,7 @@ Task<Result<proto::Remote>> commit_with_secret(TransferCall* node, proto::Comman
 // `peer`: empty if the second site cannot have the token yet.
 Task<PairedSite> try_remote(TransferCall* node, proto::Remote remote, std::string peer) {
     PairedSite paired{.role = "first", .shown_url = remote.url()};
-    const auto answer = co_await transfer::ask_second_site(context_of(node), remote, peer);
+    const auto answer = co_await transfer::call_second_site(context_of(node), remote, peer);
     if (!answer && (answer.error().code != Code::kDenied || !peer.empty())) {
         paired.warning = answer.error().context;
     } else if (const auto way = http::parse_url(remote.url());
@@ -117,14 +117,14 @@ proto::Remote remote_of(const TransferCall* node) {
 }
 
 // Empty if the second site was told, or has never answered.
-Task<std::string> farewell_warning(TransferCall* node, SiteStanding before, proto::Remote remote) {
+Task<std::string> farewell_warning(TransferCall* node, PairingStatus before, proto::Remote remote) {
     if (!meta::is_first_site(before.site) || before.site.peer().empty()) co_return std::string();
-    const auto told =
-        co_await transfer::say_farewell(context_of(node), std::move(before), std::move(remote));
+    const auto told = co_await transfer::announce_unpairing(context_of(node), std::move(before),
+                                                            std::move(remote));
     co_return told ? "" : "the second site could not be told: " + told.error().context;
 }
 
-Task<Result<PairedSite>> pair_as_first(TransferCall* node, SiteStanding here,
+Task<Result<PairedSite>> pair_as_first(TransferCall* node, PairingStatus here,
                                        PairSiteRequest request) {
     const Site& site = here.site;
     if (site.role() != Site::ALONE && site.role() != Site::FIRST) co_return refuse_in_role(site);
@@ -140,7 +140,7 @@ Task<Result<PairedSite>> pair_as_first(TransferCall* node, SiteStanding here,
     if (!site.peer().empty()) {
         // A new token would end a pairing that works, or discard one whose second site was
         // promoted.
-        const auto answer = co_await transfer::ask_second_site(context_of(node), old, site.peer());
+        const auto answer = co_await transfer::call_second_site(context_of(node), old, site.peer());
         if (answer && answer->result() != proto::SiteAnswer::ENDED) {
             co_return fail(Code::kConflict,
                            "there is a second site, and it answers: see `hamster site status`. "
@@ -153,12 +153,12 @@ Task<Result<PairedSite>> pair_as_first(TransferCall* node, SiteStanding here,
     co_return paired;
 }
 
-Task<Result<PairedSite>> pair_as_second(TransferCall* node, SiteStanding here,
+Task<Result<PairedSite>> pair_as_second(TransferCall* node, PairingStatus here,
                                         PairSiteRequest request) {
     CO_TRY_ASSIGN(const transfer::SiteToken token, transfer::read_site_token(request.token));
     PairedSite paired{.role = "second"};
     if (meta::is_user_of_first_site(here.site, token.pairing.view())) co_return paired;
-    CO_TRY(judge_site_token(here.site, context_of(node)->cluster, token, request.force));
+    CO_TRY(check_site_token(here.site, context_of(node)->cluster, token, request.force));
     proto::Command command = site_step(here.site, ChangeSite::FOLLOW);
     command.mutable_change_site()->set_pairing(std::string(token.pairing.view()));
     command.mutable_change_site()->set_peer(std::string(token.cluster.view()));
@@ -170,7 +170,7 @@ Task<Result<PairedSite>> pair_as_second(TransferCall* node, SiteStanding here,
 // `next` has no URL if no new pairing is to begin. The command is conditional on the first site's
 // last report only if `is_promise` guarantees that nothing is missing. So a first site that keeps
 // sending reports cannot delay any other promotion.
-Task<Result<PairedSite>> promote(TransferCall* node, SiteStanding here, proto::Remote next,
+Task<Result<PairedSite>> promote(TransferCall* node, PairingStatus here, proto::Remote next,
                                  bool is_promise) {
     proto::Remote old = remote_of(node);
     proto::Command command = site_step(here.site, ChangeSite::PROMOTE);
@@ -193,16 +193,16 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
     auto here = co_await standing_of(node);
     CO_TRY(here);
     if (meta::is_second_site(here->site) &&
-        judge_sites(*here, node->metadata->stamp_now()).nothing_missing) {
-        here = co_await transfer::hear_afresh(context_of(node), std::move(*here));
+        evaluate_sites(*here, node->metadata->stamp_now()).nothing_missing) {
+        here = co_await transfer::refresh_site_status(context_of(node), std::move(*here));
         CO_TRY(here);
     }
     const bool is_second = meta::is_second_site(here->site);
     if (!is_second && !meta::has_stepped_down(here->site)) co_return refuse_in_role(here->site);
     const std::uint64_t now_ms = node->metadata->stamp_now();
-    PromotedSite answer{
-        .nothing_missing = may_promise && is_second && judge_sites(*here, now_ms).nothing_missing,
-        .missing = missing_at_promotion(*here, now_ms)};
+    PromotedSite answer{.nothing_missing = may_promise && is_second &&
+                                           evaluate_sites(*here, now_ms).nothing_missing,
+                        .missing = missing_at_promotion(*here, now_ms)};
     if (!answer.nothing_missing && !is_agreed) {
         node->waive_record();
         co_return answer;
@@ -215,8 +215,8 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
 
 // Refuses a hand-over that could not finish without an operator, because clients cannot write until
 // it ends.
-Result<void> judge_hand_over(const SiteStanding& here, std::uint64_t now_ms) {
-    const SiteStatus status = judge_sites(here, now_ms);
+Result<void> judge_hand_over(const PairingStatus& here, std::uint64_t now_ms) {
+    const SiteStatus status = evaluate_sites(here, now_ms);
     if (status.last_heard && !status.ended && !status.is_silent && status.unversioned == 0 &&
         status.conflicts == 0 && here.report.first().differences() == 0 &&
         !here.report.second().cannot_read()) {
@@ -312,7 +312,7 @@ Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request
     }
     const bool is_on = role == proto::Site::HANDING_OVER || role == proto::Site::HANDED_OVER;
     if (is_on != request.off) co_return Nothing{};
-    CO_TRY(jobs::pass_outlet(node->transfers->context_for_admin().outlet));
+    CO_TRY(jobs::check_egress_gate(node->transfers->context_for_admin().egress_gate));
     if (!request.off) {
         CO_TRY(site_ops::judge_hand_over(here, node->metadata->stamp_now()));
         CO_TRY_ASSIGN(const auto withheld, meta::withheld_counts(node->metadata->here()));

@@ -7,7 +7,7 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "meta/schema/level.h"
-#include "transfer/site/standing.h"
+#include "transfer/site/pairing_status.h"
 
 namespace hamster::admin {
 
@@ -35,14 +35,14 @@ runtime::Task<void> ComparisonRun::note(const transfer::ComparedPage* page,
     meta::Group* const metadata = context_->metadata;
     if (metadata->here().level().value_or(proto::Level()).level() < meta::kHasSitesFrom) co_return;
     const bool may_differ = meta::is_in_doubt(metadata->here(), link_) ||
-                            transfer::may_be_covered(metadata->here(), link_);
+                            transfer::may_be_shadowed(metadata->here(), link_);
     for (std::size_t at = 0; const transfer::Difference& one : page->differences) {
         // It is not known yet whether another version will shadow this pending one at the remote.
         if (may_differ && one.kind == transfer::Difference::Kind::kOwed)
             counts_.set_is_whole(false);
         if (answer->differences.at(at++).tone != "danger") continue;
         counts_.set_differences(counts_.differences() + 1);
-        if (one.is_mendable) counts_.set_mendable(counts_.mendable() + 1);
+        if (one.is_repairable) counts_.set_mendable(counts_.mendable() + 1);
     }
     counts_.set_link(link_.number());
     if (!page->next.empty()) {

@@ -48,7 +48,7 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
     const auto why_not = [](const Result<void>& good) {
         return good ? std::string() : good.error().context;
     };
-    transfer::IamHere here{
+    transfer::LocalIam here{
         .now_ms = now_ms,
         .new_id = [&node] { return node.identities->key_maker().new_id(); },
         .judge_user_name = [&](const std::string& name) { return why_not(check_user_name(name)); },
@@ -64,7 +64,7 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
         here.entities.push_back(meta::entity_of(user));
         if (user.disabled()) here.disabled_users.insert(user.user_id());
     }
-    TRY_ASSIGN(const auto keys, view.lasting_credentials());
+    TRY_ASSIGN(const auto keys, view.long_term_credentials());
     for (const proto::Credential& key : keys) {
         const std::string& id = key.access_key_id();
         here.keys[id].row = key;
@@ -130,7 +130,7 @@ Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan
                                         Caller caller) {
     std::vector<iam::Plan> steps = steps_before_imported_keys(*plan, node->metadata->clocks_now());
     for (const transfer::IamPlan::NewKey& key : plan->keys) {
-        CO_TRY(co_await clear_key_id(node, key.pair.access_key_id));
+        CO_TRY(co_await prepare_key_id(node, key.pair.access_key_id));
         steps.push_back(step_of_imported_key(&node->identities->key_maker(), &key, caller,
                                              node->metadata->clocks_now()));
     }
@@ -165,7 +165,7 @@ Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request) {
 std::vector<Operation> import_iam_operations() {
     return {
         declare_operation("ImportUsers", "POST /v1/imports/iam",
-                          kChanges | kAfterStart | kLongAnswer, import_iam,
+                          kChanges | kAfterStart | kLongResponse, import_iam,
                           "Take over the users, keys, groups and policies of a MinIO")
             .logged_as("imported users, keys, groups and policies"),
     };

@@ -7,15 +7,15 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "base/display_escape.h"
 #include "base/encoding.h"
-#include "base/shown_text.h"
 #include "base/units.h"
 #include "transfer/import/counters.h"
 #include "transfer/import/differences.h"
 
 namespace hamster::admin {
 
-using base::shown_text;
+using base::escape_for_display;
 
 namespace {
 
@@ -35,7 +35,7 @@ std::string import_amount(std::uint64_t versions, std::uint64_t bytes) {
 
 std::string import_word(std::string word) {
     std::ranges::replace(word, '_', ' ');
-    return shown_text(word);
+    return escape_for_display(word);
 }
 
 std::string import_count_rows(const ImportJob& job, const ImportCounts& counts) {
@@ -63,12 +63,12 @@ std::string import_count_rows(const ImportJob& job, const ImportCounts& counts) 
 }
 
 std::string import_bucket_text(const ImportJob& job, const ImportedBucket& bucket) {
-    std::string text = "Bucket " + shown_text(bucket.name);
+    std::string text = "Bucket " + escape_for_display(bucket.name);
     if (bucket.left_out) return text + ": left out\n";
     text += bucket.was_here ? ", which was here before\n" : "\n";
     text += import_row("versioning", bucket.versioning + (bucket.has_lock ? ", object lock" : ""));
     text += import_row("settings kept",
-                       shown_text(fmt::format("{}", fmt::join(bucket.settings, ", "))));
+                       escape_for_display(fmt::format("{}", fmt::join(bucket.settings, ", "))));
     text += import_count_rows(job, bucket.counts);
     text += import_row("digest at source", bucket.source_digest);
     return text + import_row("digest here", bucket.own_digest);
@@ -173,7 +173,8 @@ ReportVerdict import_verdict(const ImportJob& job, const std::optional<ImportRoo
 
 std::string import_verdict_text(const ImportJob& job, const std::optional<ImportRoom>& room) {
     const ReportVerdict verdict = import_verdict(job, room);
-    return shown_text(verdict.title) + ".\n" + (verdict.text.empty() ? "" : verdict.text + "\n");
+    return escape_for_display(verdict.title) + ".\n" +
+           (verdict.text.empty() ? "" : verdict.text + "\n");
 }
 
 std::vector<ImportLabel> import_labels() {
@@ -207,7 +208,7 @@ std::string import_progress_text(const ImportJob& job) {
     } else {
         text = "looking: " + import_amount(counts.versions(), counts.bytes());
     }
-    if (!job.error.empty()) return text + "; waits: " + shown_text(job.error);
+    if (!job.error.empty()) return text + "; waits: " + escape_for_display(job.error);
     if (job.seconds_left) text += ", " + base::duration_text(*job.seconds_left) + " left";
     return text;
 }
@@ -215,21 +216,21 @@ std::string import_progress_text(const ImportJob& job) {
 std::string import_summary_text(const ImportJob& job) {
     std::string text =
         fmt::format("{} {} from {}{}: {}\n", job.dry_run ? "Dry run" : "Import", job.number,
-                    shown_text(job.url),
-                    job.source_kind.empty() ? "" : " (" + shown_text(job.source_kind) + ")",
-                    shown_text(job.state));
-    text +=
-        import_row("began", job.began + (job.user.empty() ? "" : " by " + shown_text(job.user)));
+                    escape_for_display(job.url),
+                    job.source_kind.empty() ? "" : " (" + escape_for_display(job.source_kind) + ")",
+                    escape_for_display(job.state));
+    text += import_row("began",
+                       job.began + (job.user.empty() ? "" : " by " + escape_for_display(job.user)));
     text += import_row("ended", job.ended.value_or(""));
     if (job.is_running()) text += import_row("now", import_progress_text(job));
     if (job.limit_bytes_per_s > 0) {
         text += import_row("limit", base::bytes_text(job.limit_bytes_per_s) + "/s");
     }
+    text += import_row("buckets", job.buckets.empty() ? fmt::format("all ({})", job.bucket_count)
+                                                      : escape_for_display(fmt::format(
+                                                            "{}", fmt::join(job.buckets, ", "))));
     text +=
-        import_row("buckets", job.buckets.empty()
-                                  ? fmt::format("all ({})", job.bucket_count)
-                                  : shown_text(fmt::format("{}", fmt::join(job.buckets, ", "))));
-    text += import_row("accepts", shown_text(fmt::format("{}", fmt::join(job.accept, ", "))));
+        import_row("accepts", escape_for_display(fmt::format("{}", fmt::join(job.accept, ", "))));
     return text + import_count_rows(job, job.counts);
 }
 
@@ -241,20 +242,21 @@ std::string import_room_text(const ImportRoom& room) {
 }
 
 std::string import_finding_line(const ImportFinding& finding) {
-    std::string what = shown_text(finding.bucket);
-    if (!finding.key.empty()) what += "/" + shown_text(finding.key);
-    if (!finding.version_id.empty()) what += " (version " + shown_text(finding.version_id) + ")";
+    std::string what = escape_for_display(finding.bucket);
+    if (!finding.key.empty()) what += "/" + escape_for_display(finding.key);
+    if (!finding.version_id.empty())
+        what += " (version " + escape_for_display(finding.version_id) + ")";
     if (!what.empty() && !finding.text.empty()) what += ": ";
     return fmt::format(
-        "  {:<18} {}{}{}\n", import_word(finding.kind), what, shown_text(finding.text),
-        finding.difference.empty() ? "" : " [" + shown_text(finding.difference) + "]");
+        "  {:<18} {}{}{}\n", import_word(finding.kind), what, escape_for_display(finding.text),
+        finding.difference.empty() ? "" : " [" + escape_for_display(finding.difference) + "]");
 }
 
 std::string import_list_line(const ImportJob& job) {
     const bool lacks = job.state == "done" && !job.complete;
     return fmt::format(
         "{:>4}  {}  {:<10}  {}  {}\n", job.number, job.began, lacks ? "incomplete" : job.state,
-        shown_text(job.url),
+        escape_for_display(job.url),
         job.dry_run ? "dry run" : import_amount(job.counts.copied(), job.counts.copied_bytes()));
 }
 
@@ -264,8 +266,8 @@ std::string iam_import_text(const IamImport& outcome, bool is_dry_run) {
     if (outcome.items.empty()) text += "  none\n";
     for (const IamItem& item : outcome.items) {
         text += fmt::format("  {:<10} {} {}{}{}\n", import_word(item.outcome),
-                            shown_text(item.kind), shown_text(item.name),
-                            item.text.empty() ? "" : ": ", shown_text(item.text));
+                            escape_for_display(item.kind), escape_for_display(item.name),
+                            item.text.empty() ? "" : ": ", escape_for_display(item.text));
     }
     return text;
 }

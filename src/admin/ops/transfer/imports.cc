@@ -14,7 +14,7 @@
 #include "admin/ops/metadata_calls.h"
 #include "admin/ops/transfer/import_report.h"
 #include "admin/ops/transfer/remotes.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "crypto/certificate_pem.h"
 #include "crypto/digest.h"
 #include "meta/replica/sealed_proposal.h"
@@ -24,7 +24,7 @@
 #include "meta/view/links.h"
 #include "placement/profile.h"
 #include "s3client/listings.h"
-#include "shards/kept_free.h"
+#include "shards/reserved_space.h"
 #include "transfer/import/counters.h"
 #include "transfer/import/differences.h"
 #include "transfer/jobs.h"
@@ -400,7 +400,7 @@ std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const Imp
     for (const MemberStatus& member : view.members) {
         for (const DiskStatus& disk : member.disks) {
             if (disk.state != "active" || !disk.free_bytes) continue;
-            const std::uint64_t kept = shards::kept_free_of(disk.total_bytes.value_or(0));
+            const std::uint64_t kept = shards::reserved_space_of(disk.total_bytes.value_or(0));
             // Directories on one device may share its free space.
             disks.push_back((*disk.free_bytes - std::min(*disk.free_bytes, kept)) /
                             (disk.same_device_as.size() + 1));
@@ -673,7 +673,7 @@ Task<Result<ImportReportPiece>> get_import_report(TransferCall* node, ImportRepo
     co_return piece;
 }
 
-Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request) {
+Task<Result<Nothing>> resume_lifecycle(TransferCall* node, WakeLifecycleRequest request) {
     CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
     CO_TRY_ASSIGN(const auto bucket, viewed.bucket(request.bucket));
     if (!bucket) co_return fail(Code::kNotFound, "there is no bucket " + request.bucket);
@@ -704,15 +704,15 @@ std::vector<Operation> imports_operations() {
         declare_operation("GetImport", "POST /v1/imports/get", kReads | kAfterStart, get_import,
                           "Say how far an import is or how it ended, and whether it fits"),
         declare_operation("ListImportBuckets", "POST /v1/imports/buckets",
-                          kReads | kAfterStart | kLongAnswer, list_import_buckets,
+                          kReads | kAfterStart | kLongResponse, list_import_buckets,
                           "List the buckets of an import, with their counts and digests")
             .needs("admin:GetImport"),
         declare_operation("ListImportFindings", "POST /v1/imports/findings",
-                          kReads | kAfterStart | kLongAnswer, list_import_findings,
+                          kReads | kAfterStart | kLongResponse, list_import_findings,
                           "List what an import has not kept, and what differs")
             .needs("admin:GetImport"),
         declare_operation("GetImportReport", "POST /v1/imports/report",
-                          kReads | kAfterStart | kLongAnswer, get_import_report,
+                          kReads | kAfterStart | kLongResponse, get_import_report,
                           "Write the next piece of the report of an import")
             .needs("admin:GetImport"),
         declare_operation("LimitImport", "POST /v1/imports/limit", kChanges | kAfterStart,
@@ -724,7 +724,7 @@ std::vector<Operation> imports_operations() {
             .needs("admin:Import")
             .logged_as("stopped the import"),
         declare_operation("WakeLifecycle", "POST /v1/imports/wake", kChanges | kAfterStart,
-                          wake_lifecycle,
+                          resume_lifecycle,
                           "Let lifecycle rules act on a bucket whose import is not complete")
             .needs("admin:Import")
             .logged_as("let the lifecycle rules of the bucket {} act"),

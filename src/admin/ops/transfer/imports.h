@@ -336,7 +336,7 @@ struct WakeLifecycleRequest {
 };
 // Resumes the lifecycle rules of a bucket, which an incomplete import has left paused. Fails with
 // `kConflict` while an import of the bucket is running.
-runtime::Task<Result<Nothing>> wake_lifecycle(TransferCall* node, WakeLifecycleRequest request);
+runtime::Task<Result<Nothing>> resume_lifecycle(TransferCall* node, WakeLifecycleRequest request);
 
 std::vector<Operation> imports_operations();
 

@@ -32,7 +32,7 @@ constexpr DifferenceRow kDifferenceRows[] = {
     {DifferenceKind::kOwed, "owed", "not sent yet", "warning", false,
      "Some versions are not sent yet, or have failed"},
     {DifferenceKind::kOnlyThere, "only-there", "only there", "neutral"},
-    {DifferenceKind::kCovers, "covers", "only there", "danger", false,
+    {DifferenceKind::kShadows, "covers", "only there", "danger", false,
      "Some objects are hidden there"},
     {DifferenceKind::kKept, "kept", "kept otherwise", "neutral", true},
     {DifferenceKind::kLeftOut, "left-out", "left out", "neutral", true,

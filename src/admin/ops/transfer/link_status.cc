@@ -22,7 +22,7 @@ std::uint64_t link_seconds_since(std::uint64_t then_ms, std::uint64_t now_ms) {
 
 // A bucket can have several links to one remote. They share a series.
 base::Collector of_links(const std::vector<LinkStatus>* links, std::uint64_t LinkStatus::* figure) {
-    return [=](base::Collected& out) {
+    return [=](base::SeriesSink& out) {
         std::map<std::pair<std::string, std::string>, std::uint64_t> series;
         for (const LinkStatus& link : *links) {
             std::uint64_t& value = series[{link.bucket, link.remote}];
@@ -95,7 +95,7 @@ Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_
     return all;
 }
 
-Result<std::optional<ImportGlance>> glance_at_import(const meta::View& view) {
+Result<std::optional<ImportGlance>> running_import_summary(const meta::View& view) {
     TRY_ASSIGN(const auto newest, meta::imports(view, 1));
     if (newest.empty() || newest.front().state() != proto::Import::RUNNING) return std::nullopt;
     const proto::ImportProgress& progress = newest.front().progress();
@@ -120,7 +120,7 @@ Result<std::uint64_t> recently_failed_import(const meta::View& view, std::uint64
                : 0;
 }
 
-void show_links(base::Metrics* metrics, const std::vector<LinkStatus>* links) {
+void register_link_gauges(base::Metrics* metrics, const std::vector<LinkStatus>* links) {
     metrics->collect_gauges("hamster_replication_lag_seconds",
                             "How long the oldest version has waited for a remote",
                             {"bucket", "remote"}, of_links(links, &LinkStatus::lag_seconds));

@@ -105,11 +105,11 @@ bool has_only_disabled_rules(const meta::View& view, const proto::Link& link);
 LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uint64_t now_ms);
 // Failing links come first, then those with failed versions, then those that lag most.
 Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_t now_ms);
-Result<std::optional<ImportGlance>> glance_at_import(const meta::View& view);
+Result<std::optional<ImportGlance>> running_import_summary(const meta::View& view);
 // The number of the last import, if it has failed within a day and was no dry run. Else 0.
 Result<std::uint64_t> recently_failed_import(const meta::View& view, std::uint64_t now_ms);
 
 // Registers their gauges. `links` outlives every snapshot of the metrics.
-void show_links(base::Metrics* metrics, const std::vector<LinkStatus>* links);
+void register_link_gauges(base::Metrics* metrics, const std::vector<LinkStatus>* links);
 
 }  // namespace hamster::admin

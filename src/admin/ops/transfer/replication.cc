@@ -18,9 +18,9 @@
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
 #include "meta/schema/site_versions.h"
-#include "meta/view/following.h"
 #include "meta/view/links.h"
 #include "meta/view/site.h"
+#include "meta/view/site_settings.h"
 #include "transfer/jobs.h"
 #include "transfer/remotes.h"
 #include "transfer/replication/destination.h"
@@ -157,11 +157,11 @@ Task<Result<void>> open_for_admin(TransferCall* node, const ReplicatedBucket* fo
     met->context.options.answer_within_ms =
         std::min(met->context.options.answer_within_ms, kDestinationAnswersMs);
     CO_TRY_ASSIGN(met->client, transfer::client_for(met->context, found->remote));
-    transfer::LinkParts parts{.context = &met->context,
-                              .client = met->client.get(),
-                              .link = link,
-                              .bucket = found->id,
-                              .remote_bucket = std::move(remote_bucket)};
+    transfer::LinkContext parts{.context = &met->context,
+                                .client = met->client.get(),
+                                .link = link,
+                                .bucket = found->id,
+                                .remote_bucket = std::move(remote_bucket)};
     auto outcome = co_await transfer::open_destination(std::move(parts));
     if (!outcome) co_return std::unexpected(destination_error(found->remote, outcome.error()));
     met->destination = std::move(*outcome);
@@ -234,8 +234,9 @@ Result<std::vector<UnreplicatedVersion>> failed_versions_of(const meta::View& vi
     std::vector<UnreplicatedVersion> named;
     const auto bucket = base::BucketId::from_bytes(link.bucket_id());
     if (!bucket || link.failed() == 0 || limit == 0) return named;
-    TRY_ASSIGN(const auto failed, meta::owed_in_turn(view, link, meta::Lane::kFailed, 0, limit));
-    for (const meta::OwedEntry& entry : failed) {
+    TRY_ASSIGN(const auto failed,
+               meta::pending_in_queue_order(view, link, meta::QueueKind::kFailed, 0, limit));
+    for (const meta::PendingEntry& entry : failed) {
         TRY_ASSIGN(const auto version, view.version(*bucket, entry.key, entry.id()));
         const bool is_foreign = version && !version->origin().version().empty();
         named.push_back({.key = entry.key,
@@ -274,11 +275,12 @@ Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link
          key = std::move(key)](const meta::View& view) -> Result<proto::Command> {
             constexpr auto kLimit = static_cast<std::size_t>(meta::kMaxSettled);
             TRY_ASSIGN(const auto owed,
-                       key ? meta::owed_of_key(view, link.number(), *key, kLimit)
-                           : meta::owed_in_turn(view, link, meta::Lane::kFailed, 0, kLimit));
+                       key ? meta::pending_of_key(view, link.number(), *key, kLimit)
+                           : meta::pending_in_queue_order(view, link, meta::QueueKind::kFailed, 0,
+                                                          kLimit));
             proto::Command command;
             command.mutable_settle_copies()->set_link(link.number());
-            for (const meta::OwedEntry& entry : owed) {
+            for (const meta::PendingEntry& entry : owed) {
                 const std::string& why = entry.owed.failure();
                 if (why.empty() || why.starts_with(transfer::kWaitsForOlder)) continue;
                 proto::SettleCopies::Item& item = *command.mutable_settle_copies()->add_items();
@@ -433,7 +435,8 @@ Task<Result<ReplicationReport>> get_replication(TransferCall* node, ReplicationQ
         node, [bucket = std::move(request.bucket), now_ms = node->metadata->stamp_now()](
                   const meta::View& view) { return replication_report(view, bucket, now_ms); });
     auto report = co_await std::move(reading);
-    const Result<void> may_send = jobs::pass_outlet(node->transfers->context_for_admin().outlet);
+    const Result<void> may_send =
+        jobs::check_egress_gate(node->transfers->context_for_admin().egress_gate);
     if (report && !may_send) {
         for (LinkReport& link : report->links) link.status.error = may_send.error().context;
     }
@@ -469,7 +472,7 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
     co_return answer;
 }
 
-Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request) {
+Task<Result<Nothing>> repair_replication(TransferCall* node, MendRequest request) {
     CO_TRY_ASSIGN(const ReplicatedBucket found, co_await load_chosen_links(node, request.link));
     if (request.uncover) {
         proto::Command command;
@@ -523,7 +526,7 @@ Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest 
         CO_TRY(check_replicated_versioning(found));
         std::function<iam::Outcome<std::string>(const meta::View&)> find =
             [&request](const meta::View& view) { return sender_of_replicas(view, request.user); };
-        CO_TRY_ASSIGN(user_id, co_await plan_to_read<std::string>(node, std::move(find)));
+        CO_TRY_ASSIGN(user_id, co_await read_on_pool_urgently<std::string>(node, std::move(find)));
         accepted.user = request.user.value_or(std::string(kReplicasUser));
     }
     if (!request.off && user_id.empty()) {
@@ -543,11 +546,11 @@ Task<Result<AcceptedReplicas>> accept_replicas(UsersCall* node, ReplicasRequest 
 std::vector<Operation> replication_operations() {
     return {
         declare_operation("GetReplication", "POST /v1/replication",
-                          kReads | kAfterStart | kLongAnswer, get_replication,
+                          kReads | kAfterStart | kLongResponse, get_replication,
                           "Show what each link owes its remote, what has failed, and which buckets "
                           "take replicas"),
         declare_operation("VerifyReplication", "POST /v1/replication/verify",
-                          kReads | kAfterStart | kLongAnswer, verify_replication,
+                          kReads | kAfterStart | kLongResponse, verify_replication,
                           "Compare one page of a bucket with its copy at a remote")
             .needs("admin:GetReplication"),
         declare_operation("AddReplication", "POST /v1/replication/add", kChanges | kAfterStart,
@@ -561,7 +564,7 @@ std::vector<Operation> replication_operations() {
             .needs("admin:SetReplication")
             .logged_as("stopped replicating the bucket {}", "remote", " to {}"),
         declare_operation("MendReplication", "POST /v1/replication/mend", kChanges | kAfterStart,
-                          mend_replication, "Offer every version to the remote again")
+                          repair_replication, "Offer every version to the remote again")
             .needs("admin:SetReplication")
             .logged_as("offered all versions of the bucket {} again", "remote", " to {}"),
         declare_operation("SkipReplication", "POST /v1/replication/skip", kChanges | kAfterStart,

@@ -132,7 +132,7 @@ struct MendRequest {
              "Only give this key a new version with what is current here, or a delete marker."}};
     }
 };
-runtime::Task<Result<Nothing>> mend_replication(TransferCall* node, MendRequest request);
+runtime::Task<Result<Nothing>> repair_replication(TransferCall* node, MendRequest request);
 
 // Selects up to meta::kMaxSettled failed versions of each link.
 struct FailedVersionsChoice {

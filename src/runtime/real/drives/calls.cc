@@ -84,10 +84,10 @@ void DriveCalls::watch(bool was_paused) {
     cut_off("it has not answered for " + std::to_string(limit.count() / 1'000'000) + " s");
 }
 
-LazyThreads& DriveCalls::threads(CallKind kind) {
+ElasticThreadPool& DriveCalls::threads(CallKind kind) {
     if (kind.is_bulk) return bulk_;
     // A thread that a compaction has started keeps its low priority: no request may get that one.
-    if (has_made_way()) return low_;
+    if (has_low_priority()) return low_;
     if (kind.is_long_read) return reading_;
     return kind.holds_caller ? holding_ : threads_;
 }
@@ -139,12 +139,12 @@ Task<bool> DriveCalls::await(Work work, CallKind kind) {
         asio::use_awaitable, std::move(work));
 }
 
-bool DriveCalls::wait(Work work, std::optional<Micros> patience) {
+bool DriveCalls::wait(Work work, std::optional<Micros> timeout) {
     std::promise<bool> promise;
     std::future<bool> ended = promise.get_future();
     begin(std::move(work), {.holds_caller = true},
           [promise = std::move(promise)](bool has_ended) mutable { promise.set_value(has_ended); });
-    if (patience && ended.wait_for(*patience) != std::future_status::ready) return false;
+    if (timeout && ended.wait_for(*timeout) != std::future_status::ready) return false;
     return ended.get();
 }
 
@@ -210,7 +210,7 @@ Result<DiskSpace> DriveCalls::space() {
     return space_;
 }
 
-MutableBytes call_memory(std::size_t bytes, base::Buffer* large) {
+MutableBytes scratch_buffer(std::size_t bytes, base::Buffer* large) {
     constexpr std::size_t kMostKeptBytes = 4 << 20;
     thread_local base::Buffer kept;
     base::Buffer& buffer = bytes > kMostKeptBytes ? *large : kept;

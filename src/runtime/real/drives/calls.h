@@ -85,13 +85,13 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         if (!has_ended) co_return calls->refusal();
         co_return std::move(*result).value();
     }
-    // Runs `fn` and blocks for its result. Returns nullopt if the drive was cut off or `patience`
-    // has elapsed. With `patience`, `fn` must not use borrow(), because the caller may be gone.
+    // Runs `fn` and blocks for its result. Returns nullopt if the drive was cut off or `timeout`
+    // has elapsed. With `timeout`, `fn` must not use borrow(), because the caller may be gone.
     template <class Fn>
-    std::optional<std::invoke_result_t<Fn>> call(Fn fn, std::optional<Micros> patience = {}) {
+    std::optional<std::invoke_result_t<Fn>> call(Fn fn, std::optional<Micros> timeout = {}) {
         const auto result = std::make_shared<std::optional<std::invoke_result_t<Fn>>>();
         Work work = [result, fn = std::move(fn)]() mutable { result->emplace(fn()); };
-        if (!wait(std::move(work), patience)) return std::nullopt;
+        if (!wait(std::move(work), timeout)) return std::nullopt;
         return std::move(*result);
     }
     // Runs `work` without waiting for it.
@@ -133,11 +133,11 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
         Time begun = Time::never();  // when a thread took it
     };
     Task<bool> await(Work work, CallKind kind);
-    bool wait(Work work, std::optional<Micros> patience);
+    bool wait(Work work, std::optional<Micros> timeout);
     void begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer);
     void perform(std::uint64_t number, Work work, CallKind kind);
     void dispose(std::shared_ptr<void> thing);
-    LazyThreads& threads(CallKind kind = {});
+    ElasticThreadPool& threads(CallKind kind = {});
     void free_locks();
     void measure_space();
     [[nodiscard]] Micros waited_since(Time floor) const;  // under the mutex
@@ -165,15 +165,16 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     std::condition_variable unlocked_;
     Result<DiskSpace> space_;
     Time measured_;
-    LazyThreads threads_{"drive", kThreads};
-    LazyThreads holding_{"drive-call", 2 * kThreads};  // more than the drive's pool can occupy
-    LazyThreads low_{"drive-low", kThreads};
-    LazyThreads reading_{"drive-read", kThreads, /*are_patient=*/true};
-    LazyThreads bulk_{"drive-bulk", kBulkThreads};
+    ElasticThreadPool threads_{"drive", kThreads};
+    ElasticThreadPool holding_{"drive-call",
+                               2 * kThreads};  // more than the drive's pool can occupy
+    ElasticThreadPool low_{"drive-low", kThreads};
+    ElasticThreadPool reading_{"drive-read", kThreads, /*use_batch_scheduling=*/true};
+    ElasticThreadPool bulk_{"drive-bulk", kBulkThreads};
 };
 
 // Where the blocking calls of a Disk and of its files run.
-struct Runner {
+struct IoDispatcher {
     BlockingPool* pool = nullptr;
     BlockingPool* bulk = nullptr;
     std::shared_ptr<DriveCalls> calls;  // null if the disk does not belong to a `Drive`
@@ -189,6 +190,6 @@ struct Runner {
 
 // Returns an aligned, thread-local scratch buffer, valid until the next use on this thread. A
 // buffer that is too large to be cached is stored in `large`.
-MutableBytes call_memory(std::size_t bytes, base::Buffer* large);
+MutableBytes scratch_buffer(std::size_t bytes, base::Buffer* large);
 
 }  // namespace hamster::runtime::real

@@ -272,7 +272,7 @@ Device device_of(const std::string& path, const std::string& number, const std::
     device.file_system = file_system_of(mount);
     device.name = printable_fact(mount.source);
     if (mount.type == "zfs" && disks.empty())
-        device.name = printable_fact(std::string(kUnseenPool) + zfs_pool_of(mount));
+        device.name = printable_fact(std::string(kUnresolvedPoolPrefix) + zfs_pool_of(mount));
     device.is_rotational = std::ranges::any_of(
         disks, [](const SystemPath& disk) { return read_fact(disk / "queue/rotational") == "1"; });
     if (disks.size() == 1) {

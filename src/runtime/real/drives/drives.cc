@@ -42,7 +42,7 @@ class DrivePool final : public BlockingPool, public std::enable_shared_from_this
         const bool is_long = kind == WorkKind::kBackground;
         (is_long ? long_ : short_)
             .post([self = shared_from_this(), is_long, work = std::move(work)]() mutable {
-                if (is_long) make_way();
+                if (is_long) lower_thread_priority();
                 std::exchange(work, nullptr)();
             });
     }
@@ -56,8 +56,8 @@ class DrivePool final : public BlockingPool, public std::enable_shared_from_this
   private:
     static constexpr std::size_t kThreads = 8;
     BlockingPool* process_;
-    LazyThreads short_{"drive-work", kThreads};
-    LazyThreads long_{"drive-scan", ThreadPool::kBackgroundThreads};
+    ElasticThreadPool short_{"drive-work", kThreads};
+    ElasticThreadPool long_{"drive-scan", ThreadPool::kBackgroundThreads};
 };
 
 struct LinuxDrive final : Drive {
@@ -97,7 +97,7 @@ std::string btrfs_id_of(const std::string& path) {
 
 // Blocks.
 Result<void> open_drive(const std::shared_ptr<LinuxDrive>& drive, bool create,
-                        const Runner& runner) {
+                        const IoDispatcher& runner) {
     TRY_ASSIGN(drive->files, open_disk(drive->given_path, create, runner, drive));
     const std::string path = drive->files->real_path("");
     const std::string& anchor = drive->calls->anchor();
@@ -164,7 +164,7 @@ Task<Result<std::shared_ptr<Drive>>> WatchedDrives::open(std::string path, bool 
         const std::lock_guard lock(mutex_);
         watched_.insert(watched_.end(), {opening, drive->threads});
     }
-    auto work = [drive, create, runner = Runner{pool_, bulk_.get(), drive->calls}] {
+    auto work = [drive, create, runner = IoDispatcher{pool_, bulk_.get(), drive->calls}] {
         return open_drive(drive, create, runner);
     };
     auto opened = co_await DriveCalls::run(opening->calls, std::move(work), {});

@@ -3,7 +3,7 @@
 #include <sched.h>
 #include <sys/resource.h>
 
-#include "runtime/deputy.h"
+#include "runtime/hang_watchdog.h"
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
 
@@ -91,10 +91,10 @@ TEST(RealDrives, TheDeputyFreesALoopOnlyIfEnoughOtherDrivesWork) {
         const auto suspect = co_await guarded_drive(loops, dir + "/a");
         const auto well = co_await guarded_drive(loops, dir + "/b");
         const auto late = co_await guarded_drive(loops, dir + "/c");
-        const auto hold_loop = [&](Micros patience) {
-            EXPECT_FALSE(calls_of(suspect.get())->call([] { return 1; }, patience));
+        const auto hold_loop = [&](Micros timeout) {
+            EXPECT_FALSE(calls_of(suspect.get())->call([] { return 1; }, timeout));
         };
-        const auto deputy = Deputy::make();
+        const auto deputy = HangWatchdog::make();
         deputy->give({suspect.get(), {well.get()}, 1, kLimit});
         co_await loops->control().clock.sleep(10 * kLimit);
         EXPECT_EQ(suspect->why_cut_off(), "") << "it is not stuck";
@@ -142,7 +142,7 @@ TEST(RealDrives, ARequestGetsNoThreadOfLowPriority) {
     const auto calls = std::make_shared<DriveCalls>("path");
     const auto niceness = [] { return ::getpriority(PRIO_PROCESS, 0); };
     std::thread([&] {
-        make_way();
+        lower_thread_priority();
         EXPECT_EQ(calls->call(niceness), niceness());
     }).join();
     EXPECT_EQ(calls->call(niceness), niceness());

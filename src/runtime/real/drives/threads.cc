@@ -15,7 +15,7 @@
 
 namespace hamster::runtime::real {
 
-struct LazyThreads::State {
+struct ElasticThreadPool::State {
     static constexpr std::chrono::seconds kMostIdle{10};
     struct Sleeper {
         std::condition_variable woken;
@@ -33,7 +33,7 @@ struct LazyThreads::State {
 
     const char* name = nullptr;
     std::size_t most = 0;
-    bool are_patient = false;
+    bool use_batch_scheduling = false;
     std::mutex mutex;
     std::deque<std::move_only_function<void()>> queue;
     std::vector<std::shared_ptr<Sleeper>> sleepers;
@@ -43,9 +43,9 @@ struct LazyThreads::State {
     bool is_closed = false;
 };
 
-void LazyThreads::State::run() {
+void ElasticThreadPool::State::run() {
     pthread_setname_np(pthread_self(), name);
-    if (!has_made_way()) set_patient(are_patient);
+    if (!has_low_priority()) set_batch_scheduling(use_batch_scheduling);
     const auto self = std::make_shared<Sleeper>();
     std::unique_lock lock(mutex);
     while (!queue.empty() || !is_closed) {
@@ -67,20 +67,20 @@ void LazyThreads::State::run() {
     --threads;
 }
 
-LazyThreads::LazyThreads(const char* name, std::size_t most, bool are_patient)
+ElasticThreadPool::ElasticThreadPool(const char* name, std::size_t most, bool use_batch_scheduling)
     : state_(std::make_shared<State>()) {
     state_->name = name;
     state_->most = most;
-    state_->are_patient = are_patient;
+    state_->use_batch_scheduling = use_batch_scheduling;
 }
 
-LazyThreads::~LazyThreads() {
+ElasticThreadPool::~ElasticThreadPool() {
     const std::lock_guard lock(state_->mutex);
     state_->is_closed = true;
     while (!state_->sleepers.empty()) state_->take_sleeper()->woken.notify_one();
 }
 
-void LazyThreads::post(std::move_only_function<void()> work) {
+void ElasticThreadPool::post(std::move_only_function<void()> work) {
     const std::shared_ptr<State> state = state_;  // the work may end this object
     std::unique_lock lock(state->mutex);
     state->queue.push_back(std::move(work));
@@ -93,8 +93,8 @@ void LazyThreads::post(std::move_only_function<void()> work) {
     }
     while (state->threads < state->most) {
         try {
-            std::thread([state, is_low = has_made_way()] {
-                has_made_way() = is_low;
+            std::thread([state, is_low = has_low_priority()] {
+                has_low_priority() = is_low;
                 state->run();
             }).detach();
             ++state->threads;
@@ -105,7 +105,7 @@ void LazyThreads::post(std::move_only_function<void()> work) {
     }
 }
 
-void LazyThreads::wait_idle() {
+void ElasticThreadPool::wait_idle() {
     std::unique_lock lock(state_->mutex);
     state_->finished.wait(lock, [&] { return state_->unfinished == 0; });
 }

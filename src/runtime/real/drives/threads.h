@@ -9,15 +9,15 @@
 
 namespace hamster::runtime::real {
 
-class LazyThreads {
+class ElasticThreadPool {
   public:
-    // `name` must be a string literal. `are_patient` runs the threads with SCHED_BATCH; see
-    // set_patient().
-    LazyThreads(const char* name, std::size_t most, bool are_patient = false);
-    LazyThreads(const LazyThreads&) = delete;
-    LazyThreads& operator=(const LazyThreads&) = delete;
+    // `name` must be a string literal. `use_batch_scheduling` runs the threads with SCHED_BATCH;
+    // see set_batch_scheduling().
+    ElasticThreadPool(const char* name, std::size_t most, bool use_batch_scheduling = false);
+    ElasticThreadPool(const ElasticThreadPool&) = delete;
+    ElasticThreadPool& operator=(const ElasticThreadPool&) = delete;
     // What was posted still runs.
-    ~LazyThreads();
+    ~ElasticThreadPool();
 
     void post(std::move_only_function<void()> work);
     // Blocks until all that was posted has ended.

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "keys/key_ring.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"

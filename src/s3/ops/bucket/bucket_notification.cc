@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 #include "meta/view/feed_targets.h"
 #include "s3/events/rules.h"
 #include "s3/ops/access.h"

@@ -8,9 +8,9 @@
 #include "base/encoding.h"
 #include "meta/schema/object_lock.h"
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/wire/xml.h"
 

@@ -33,7 +33,7 @@ std::unexpected<S3Error> malformed(const access::PolicyError& error) {
 // order mark.
 S3Result<std::string> as_clients_read_it(std::string sent) {
     if (!base::is_utf16(sent) && !sent.starts_with("\xEF\xBB\xBF")) return sent;
-    auto text = base::plain_text(sent);
+    auto text = base::normalize_text(sent);
     if (text) return std::move(*text);
     return refuse(ErrorCode::kMalformedPolicy,
                   "The policy cannot be read: " + text.error().context);
@@ -49,7 +49,7 @@ S3Result<> check_known_to_all_nodes(const meta::View& view, const access::Policy
     access::ActionSet older;
     for (std::size_t i = 0; const access::Action& action : access::known_actions()) {
         const bool is_listening = action.name == "s3:ListenBucketNotification";
-        (is_listening ? listening : older).set(i++, action.needs == access::Needs::kBucket);
+        (is_listening ? listening : older).set(i++, action.needs == access::ResourceType::kBucket);
     }
     for (const access::Statement& statement : policy.statements) {
         for (const access::Pattern& action : statement.actions) {

@@ -5,8 +5,8 @@
 
 #include "meta/view/compression.h"
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/commit.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {

@@ -6,17 +6,17 @@
 #include <array>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/ids.h"
-#include "base/letters.h"
 #include "meta/schema/cluster_settings.h"
 #include "s3/auth/acl.h"
 #include "s3/auth/authorize.h"
 #include "s3/front/bucket_name.h"
 #include "s3/ops/acl.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/bucket/bucket_ownership.h"
 #include "s3/ops/bucket/bucket_tagging.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/sharing_errors.h"
 #include "s3/ops/tags.h"
 #include "s3/wire/xml.h"

@@ -2,7 +2,7 @@
 
 #include "s3/minio/extensions.h"
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
+#include "s3/ops/commit.h"
 
 namespace hamster::s3::ops {
 

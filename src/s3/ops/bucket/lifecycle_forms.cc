@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::s3::ops {
 
@@ -102,7 +102,7 @@ void move_prefix_into_filter(XmlElement* rule) {
 }  // namespace
 }  // namespace lifecycle_forms
 
-void respell_lifecycle(XmlElement* root) {
+void normalize_lifecycle(XmlElement* root) {
     namespace forms = lifecycle_forms;
     forms::drop(root, "ExpiryUpdatedAt");  // MinIO's note of when it was given them
     for (XmlElement& rule : root->children) {

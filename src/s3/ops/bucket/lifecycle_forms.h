@@ -9,6 +9,6 @@ namespace hamster::s3::ops {
 
 // `root` is a <LifecycleConfiguration>. What has no clear meaning is left as it is, for
 // parse_lifecycle() to reject.
-void respell_lifecycle(XmlElement* root);
+void normalize_lifecycle(XmlElement* root);
 
 }  // namespace hamster::s3::ops

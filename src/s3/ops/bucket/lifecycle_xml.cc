@@ -271,7 +271,7 @@ S3Result<proto::Lifecycle> parse_lifecycle(std::string_view xml) {
     if (xml.contains("</BucketLifecycleConfiguration>"))
         elements[0].element = "BucketLifecycleConfiguration";
     TRY_ASSIGN(XmlElement root, parse_xml(xml, elements));
-    respell_lifecycle(&root);
+    normalize_lifecycle(&root);
     if (root.children.empty()) return malformed();
     if (root.children.size() > static_cast<std::size_t>(meta::kMaxLifecycleRules)) {
         return invalid(

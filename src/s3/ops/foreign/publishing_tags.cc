@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "access/public.h"
-#include "base/letters.h"
+#include "base/ascii_case.h"
 
 namespace hamster::s3::ops {
 
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::string_view kTagKey = "s3:existingobjecttag/";
 
-class TagFacts final : public access::Facts {
+class TagFacts final : public access::RequestContext {
   public:
     // `headers` outlives it.
     explicit TagFacts(const proto::ObjectHeaders& headers) {

@@ -108,9 +108,8 @@ runtime::Task<Result<void>> add_replica_health(const BucketAccess* access,
     co_return added;
 }
 
-runtime::Task<S3Result<proto::ReplicaAnswer>> put_replica_back(const BucketAccess* access,
-                                                               const proto::ReplicaRequest* asked,
-                                                               RequestBody* body) {
+runtime::Task<S3Result<proto::ReplicaAnswer>> repair_lost_replica(
+    const BucketAccess* access, const proto::ReplicaRequest* asked, RequestBody* body) {
     Context* const context = access->context;
     if (context->lost_bytes == nullptr) co_return refuse(ErrorCode::kNotImplemented);
     proto::Caller caller = caller_of(*context, *access->request);

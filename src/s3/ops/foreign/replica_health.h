@@ -14,8 +14,7 @@ runtime::Task<Result<void>> add_replica_health(const BucketAccess* access,
                                                const proto::ReplicaQuery* query,
                                                proto::ReplicaPage* page);
 // Handles the step PUT_BACK: restores the lost data of a version from the request's body.
-runtime::Task<S3Result<proto::ReplicaAnswer>> put_replica_back(const BucketAccess* access,
-                                                               const proto::ReplicaRequest* asked,
-                                                               RequestBody* body);
+runtime::Task<S3Result<proto::ReplicaAnswer>> repair_lost_replica(
+    const BucketAccess* access, const proto::ReplicaRequest* asked, RequestBody* body);
 
 }  // namespace hamster::s3::ops

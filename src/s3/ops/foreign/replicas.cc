@@ -16,8 +16,8 @@
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/encryption.h"
-#include "s3/ops/foreign/batons.h"
-#include "s3/ops/foreign/intake.h"
+#include "s3/ops/foreign/fencing_tokens.h"
+#include "s3/ops/foreign/foreign_version_writer.h"
 #include "s3/ops/foreign/replica_health.h"
 #include "s3/ops/foreign/replica_wire.h"
 #include "s3/ops/foreign/site_replicas.h"
@@ -69,7 +69,7 @@ S3Result<proto::ReplicaGreeting> greeting_of(const BucketAccess& access) {
     // Two recoveries from the same backup have the same number, but not the same id.
     const std::uint64_t last = recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
     const std::string_view user = access.request->identity().user.view();
-    TRY_ASSIGN(const std::uint64_t setback, for_s3(last_setback(access.view, user)));
+    TRY_ASSIGN(const std::uint64_t setback, for_s3(rollback_marker(access.view, user)));
     const std::string all = fmt::format(
         "{}{} {} {} {} {}", greeting.cluster_id(), greeting.bucket_id(), greeting.recoveries(),
         last ^ setback, static_cast<int>(greeting.versioning()), greeting.has_lock());
@@ -81,9 +81,9 @@ S3Result<proto::ReplicaGreeting> greeting_of(const BucketAccess& access) {
     return greeting;
 }
 
-S3Result<> check_epoch(const BucketAccess& access, const std::string& epoch) {
+S3Result<> check_fingerprint(const BucketAccess& access, const std::string& fingerprint) {
     TRY_ASSIGN(const auto greeting, greeting_of(access));
-    if (greeting.epoch() == epoch) return {};
+    if (greeting.epoch() == fingerprint) return {};
     return refuse(ErrorCode::kPreconditionFailed, "The bucket has changed since the greeting.");
 }
 
@@ -94,9 +94,9 @@ Reply reply_with(std::string message) {
     return reply;
 }
 
-S3Result<> check_baton(const BucketAccess& access, const proto::Baton& shown) {
+S3Result<> check_fencing_token(const BucketAccess& access, const proto::Baton& shown) {
     const std::string_view user = access.request->identity().user.view();
-    TRY_ASSIGN(const bool is_outdated, for_s3(is_baton_outdated(access.view, user, shown)));
+    TRY_ASSIGN(const bool is_outdated, for_s3(is_fencing_token_stale(access.view, user, shown)));
     if (!is_outdated) return {};
     return refuse(ErrorCode::kPreconditionFailed, "The sender's baton is not the present one.");
 }
@@ -120,7 +120,8 @@ Task<S3Result<>> add_receipts(const BucketAccess* access, std::uint32_t mark,
 
 Task<S3Result<Reply>> answer_offer(const BucketAccess* access, proto::BatonOffer offer) {
     std::string user(access->request->identity().user.view());
-    auto taken = co_await take_baton(access->context->metadata, std::move(user), std::move(offer));
+    auto taken =
+        co_await accept_fencing_token(access->context->metadata, std::move(user), std::move(offer));
     proto::ReplicaPage page;
     CO_TRY_ASSIGN(*page.mutable_baton(), for_s3(std::move(taken)));
     co_return reply_with(page.SerializeAsString());
@@ -180,10 +181,10 @@ S3Result<> check_permission(const BucketAccess& access, std::string_view key,
     if (is_of_site) return {};
     Operation operation = access.request->operation();
     operation.permissions = {permission, {}};
-    const Question question{.operation = &operation,
-                            .bucket = access.bucket.name(),
-                            .key = key,
-                            .is_optional = is_optional};
+    const AuthzRequest question{.operation = &operation,
+                                .bucket = access.bucket.name(),
+                                .key = key,
+                                .is_optional = is_optional};
     const auto allowed = authorize(access.context, access.view, *access.request, question);
     if (allowed) return {};
     if (allowed.error().code != ErrorCode::kAccessDenied) return std::unexpected(allowed.error());
@@ -211,24 +212,24 @@ S3Result<> authorize_step(const BucketAccess& access, const ReplicaRequest& aske
     return authorize_key_use(access, key, version.encryption(), KeyUse::kEncrypt);
 }
 
-S3Result<ReplicaAnswer> answer_of(S3Result<Taken> taken) {
+S3Result<ReplicaAnswer> answer_of(S3Result<ForeignWriteResult> taken) {
     if (!taken) return std::unexpected(std::move(taken).error());
     ReplicaAnswer answer;
     answer.set_note(taken->note);
     switch (taken->result) {
-        case Taken::Result::kStored:
+        case ForeignWriteResult::Result::kStored:
             answer.set_result(ReplicaAnswer::STORED);
             break;
-        case Taken::Result::kUpdated:
+        case ForeignWriteResult::Result::kUpdated:
             answer.set_result(ReplicaAnswer::UPDATED);
             break;
-        case Taken::Result::kUnchanged:
+        case ForeignWriteResult::Result::kUnchanged:
             answer.set_result(ReplicaAnswer::UNCHANGED);
             break;
-        case Taken::Result::kMissing:
+        case ForeignWriteResult::Result::kMissing:
             answer.set_result(ReplicaAnswer::MISSING);
             break;
-        case Taken::Result::kDiffers:
+        case ForeignWriteResult::Result::kDiffers:
             answer.set_result(ReplicaAnswer::DIFFERS);
             break;
     }
@@ -250,13 +251,13 @@ ReplicaAnswer answer_of(const ForeignUpload& upload) {
 Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const ReplicaRequest* asked,
                                         RequestBody* body) {
     CO_TRY(authorize_step(*access, *asked));
-    CO_TRY(check_epoch(*access, asked->epoch()));
-    CO_TRY(check_baton(*access, asked->baton()));
+    CO_TRY(check_fingerprint(*access, asked->epoch()));
+    CO_TRY(check_fencing_token(*access, asked->baton()));
     CO_TRY(check_receipts(*access, asked->receipts()));
     const VerifiedRequest& request = *access->request;
     proto::Caller caller = caller_of(*access->context, request);
     caller.set_cause(proto::CAUSE_REPLICATION);
-    Intake intake(access->context, request.bucket(), access->id, std::move(caller));
+    ForeignVersionWriter writer(access->context, request.bucket(), access->id, std::move(caller));
     ForeignVersion version{request.key(), asked->foreign(), asked->version()};
     version.foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
     CO_TRY_ASSIGN(const proto::Level level, for_s3(access->view.level()));
@@ -280,33 +281,33 @@ Task<S3Result<ReplicaAnswer>> take_step(const BucketAccess* access, const Replic
     bytes.seal = asked->sealed().seal();
     bytes.sealed_md5 = asked->sealed().md5();
     if (asked->step() == ReplicaRequest::FOLLOW) {
-        auto taken = co_await intake.follow(std::move(version));
+        auto taken = co_await writer.follow(std::move(version));
         co_return answer_of(std::move(taken));
     }
     if (asked->step() == ReplicaRequest::PUT) {
-        auto taken = co_await intake.put(std::move(version), bytes);
+        auto taken = co_await writer.put(std::move(version), bytes);
         co_return answer_of(std::move(taken));
     }
     if (asked->step() == ReplicaRequest::BEGIN) {
-        CO_TRY_ASSIGN(const ForeignUpload& upload, co_await intake.begin(std::move(version)));
+        CO_TRY_ASSIGN(const ForeignUpload& upload, co_await writer.begin(std::move(version)));
         co_return answer_of(upload);
     }
     if (asked->step() == ReplicaRequest::PART) {
-        CO_TRY(co_await intake.put_part(request.key(), asked->upload(), part.number(), bytes));
+        CO_TRY(co_await writer.put_part(request.key(), asked->upload(), part.number(), bytes));
         co_return ReplicaAnswer();
     }
     if (asked->step() == ReplicaRequest::COMPLETE) {
         std::vector<proto::Part> parts(asked->parts().begin(), asked->parts().end());
         auto taken =
-            co_await intake.complete(std::move(version), asked->upload(), std::move(parts));
+            co_await writer.complete(std::move(version), asked->upload(), std::move(parts));
         co_return answer_of(std::move(taken));
     }
     if (asked->step() == ReplicaRequest::PUT_BACK) {
-        auto put = co_await put_replica_back(access, asked, body);
+        auto put = co_await repair_lost_replica(access, asked, body);
         co_return put;
     }
     if (asked->step() == ReplicaRequest::ABORT) {
-        CO_TRY(co_await intake.abort(request.key(), asked->upload()));
+        CO_TRY(co_await writer.abort(request.key(), asked->upload()));
         co_return ReplicaAnswer();
     }
     co_return refuse(ErrorCode::kNotImplemented,
@@ -388,7 +389,7 @@ runtime::Task<S3Result<Reply>> put_replica(Context* context, const VerifiedReque
     proto::ReplicaRequest asked;
     CO_TRY(co_await replica_ops::read_message(request, body, &asked));
     auto taken = co_await replica_ops::take_step(&access, &asked, body);
-    if (taken || !is_passing(taken.error())) co_await replica_ops::skip_rest(body);
+    if (taken || !is_transient(taken.error())) co_await replica_ops::skip_rest(body);
     CO_TRY_ASSIGN(proto::ReplicaAnswer answer, taken);
     CO_TRY(co_await replica_ops::add_receipts(&access, asked.receipts().mark(), &answer));
     co_return replica_ops::reply_with(answer.SerializeAsString());
@@ -402,7 +403,7 @@ runtime::Task<S3Result<Reply>> list_replicas(Context* context, const VerifiedReq
     CO_TRY(co_await replica_ops::read_message(request, body, &query));
     co_await replica_ops::skip_rest(body);
     if (query.has_offer()) co_return co_await replica_ops::answer_offer(&access, query.offer());
-    CO_TRY(replica_ops::check_epoch(access, query.epoch()));
+    CO_TRY(replica_ops::check_fingerprint(access, query.epoch()));
     auto made = query.names().empty() ? replica_ops::page_of_all(access, query)
                                       : replica_ops::page_by_names(access, query);
     CO_TRY_ASSIGN(proto::ReplicaPage page, made);

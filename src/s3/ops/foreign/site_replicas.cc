@@ -5,12 +5,12 @@
 #include "meta/schema/level.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
-#include "meta/view/following.h"
 #include "meta/view/named_versions.h"
 #include "meta/view/site.h"
+#include "meta/view/site_settings.h"
 #include "s3/ops/encryption.h"
-#include "s3/ops/foreign/judging.h"
 #include "s3/ops/foreign/publishing_tags.h"
+#include "s3/ops/foreign/validation.h"
 
 namespace hamster::s3::ops {
 
@@ -104,7 +104,7 @@ S3Result<> complete_from_site(const BucketAccess& access, const proto::ReplicaRe
         return {};
     }
     proto::FromSite& site = *version->foreign.mutable_site();
-    site.set_pairing(meta::mark_of_pairing(access.request->identity().user.view()));
+    site.set_pairing(meta::hash_of_pairing(access.request->identity().user.view()));
     TRY_ASSIGN(const proto::Level level, site_replicas::for_s3(access.view.level()));
     if (level.level() < meta::kFollowsCurrentFrom) site.clear_is_current();
     if (asked.step() == proto::ReplicaRequest::PART ||

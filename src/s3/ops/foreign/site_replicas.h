@@ -6,7 +6,7 @@
 
 #include "proto/replica.pb.h"
 #include "s3/ops/access.h"
-#include "s3/ops/foreign/intake.h"
+#include "s3/ops/foreign/foreign_version_writer.h"
 
 namespace hamster::s3::ops {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "meta/feed/values.h"
 #include "meta/schema/origin.h"
 #include "s3/front/operations.h"
@@ -28,10 +28,10 @@ struct ListedVersion {
 
     // The current object can be asked for with its version id, or without.
     [[nodiscard]] S3Result<bool> allows(const Operation& operation) const {
-        Question question{.operation = &operation,
-                          .bucket = access->bucket.name(),
-                          .key = key,
-                          .is_optional = true};
+        AuthzRequest question{.operation = &operation,
+                              .bucket = access->bucket.name(),
+                              .key = key,
+                              .is_optional = true};
         const auto ask = [&] {
             return authorize(access->context, access->view, *access->request, question);
         };
@@ -129,7 +129,8 @@ S3Result<bool> wants_metadata(const RequestHead& head) {
 S3Result<std::string> listed_metadata(const BucketAccess& access, std::string_view key,
                                       const proto::Version& version, bool is_latest) {
     const Signing& signing = access.request->signing();
-    if (signing.is_version_2 && signing.is_link()) {  // whoever has the link could have added it
+    if (signing.is_version_2 &&
+        signing.is_presigned_or_form()) {  // whoever has the link could have added it
         return refuse(ErrorCode::kAccessDenied,
                       "Signature version 2 does not cover metadata=true. Use AWS4-HMAC-SHA256.");
     }

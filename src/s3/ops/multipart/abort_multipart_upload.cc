@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/multipart/uploads.h"
 
 namespace hamster::s3::ops {

@@ -6,12 +6,12 @@
 #include <array>
 #include <utility>
 
+#include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "base/letters.h"
 #include "meta/schema/limits.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/expiry_headers.h"
@@ -140,8 +140,8 @@ bool is_other_checksum(const proto::Checksum& claimed, const proto::Checksum& st
 // The state machine recognizes a repeated Complete by its part numbers and ETags, and changes
 // nothing. Its other claims must be true of the object too. Returns the result that a first request
 // would get.
-proto::Answer judge_repetition(const proto::CompleteUpload& complete, proto::Answer answer,
-                               const std::optional<proto::Version>& version) {
+proto::Answer check_repeated_complete(const proto::CompleteUpload& complete, proto::Answer answer,
+                                      const std::optional<proto::Version>& version) {
     const proto::Checksum& whole = answer.checksum();
     const bool takes_any = whole.algorithm() == kDefaultChecksum;  // as in reconcile_checksums()
     const int known = version ? std::min(version->parts_size(), complete.parts_size()) : 0;
@@ -263,7 +263,7 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
     if (!outcome.ok()) co_return std::unexpected(refusal_of(outcome.answer, id, complete));
     CO_TRY_ASSIGN(const auto version,
                   completed_version(access, request->key(), *upload, outcome.answer));
-    const proto::Answer answer = judge_repetition(complete, outcome.answer, version);
+    const proto::Answer answer = check_repeated_complete(complete, outcome.answer, version);
     if (answer.status() != proto::Answer::OK)
         co_return std::unexpected(refusal_of(answer, id, complete));
     Reply reply =

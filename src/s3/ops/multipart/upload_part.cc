@@ -4,10 +4,10 @@
 
 #include <utility>
 
-#include "base/letters.h"
-#include "s3/ops/answer.h"
+#include "base/ascii_case.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/multipart/repeated_headers.h"
 #include "s3/ops/multipart/uploads.h"
@@ -73,9 +73,9 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
     CO_TRY(check_room_for_part(access, id, number, body->length().value_or(0)));
 
     CO_TRY_ASSIGN(const NewEncryption encryption, part_encryption(*context, head, access, upload));
-    CO_TRY_ASSIGN(
-        Stored stored,
-        co_await store_request_body(&access, body, upload.checksum_algorithm(), encryption.sealer));
+    CO_TRY_ASSIGN(Stored stored,
+                  co_await store_request_body(&access, body, upload.checksum_algorithm(),
+                                              encryption.sealing_key));
     proto::Command command = plan_part(upload, part_of(stored, number));
     if (stored.body.blob) *command.mutable_put_part()->add_new_blobs() = *stored.body.blob;
     CO_TRY_ASSIGN(const Committed outcome,

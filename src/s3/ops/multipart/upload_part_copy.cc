@@ -5,9 +5,9 @@
 
 #include "base/encoding.h"
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/copy_source.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/multipart/repeated_headers.h"
@@ -72,8 +72,9 @@ runtime::Task<S3Result<std::optional<CopiedPart>>> copy_part_once(Context* conte
         command = plan_part(upload, shared_part(origin.version, number));
         command.mutable_put_part()->add_shared_blobs(origin.version.parts(0).blob_id());
     } else {
-        CO_TRY_ASSIGN(stored, co_await store_copy(&target, &origin, range,
-                                                  upload.checksum_algorithm(), encryption.sealer));
+        CO_TRY_ASSIGN(stored,
+                      co_await store_copy(&target, &origin, range, upload.checksum_algorithm(),
+                                          encryption.sealing_key));
         command = plan_part(upload, part_of(*stored, number));
         if (stored->body.blob) *command.mutable_put_part()->add_new_blobs() = *stored->body.blob;
     }
@@ -109,7 +110,7 @@ runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const Verified
                   part_number_argument(param_or_empty(head, "partNumber")));
     CO_TRY_ASSIGN(CopySource source,
                   parse_copy_source(head.header("x-amz-copy-source").value_or("")));
-    source.pace = body->pace();
+    source.throttle = body->throttle();
     source.range = head.header("x-amz-copy-source-range");
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
     for (int attempt = 0; attempt < kMaxCopyAttempts; ++attempt) {

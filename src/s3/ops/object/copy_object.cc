@@ -8,9 +8,9 @@
 #include "s3/front/operations.h"
 #include "s3/ops/access.h"
 #include "s3/ops/acl.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/expiry_headers.h"
@@ -105,7 +105,7 @@ S3Result<> authorize_copy(const BucketAccess& target, const CopySource& source,
                           const CopyOrigin& origin, const CopyRequest& copy) {
     const TagList& tags = copy.replace_tags ? copy.headers.tags() : origin.version.headers().tags();
     if (!copy.replace_tags && !tags.empty()) {
-        const Question reading{&kGetObjectTagging, source.bucket, source.key, source.version};
+        const AuthzRequest reading{&kGetObjectTagging, source.bucket, source.key, source.version};
         TRY(authorize(target.context, origin.view, *target.request, reading));
     }
     return target.authorize_with(facts_of_object_tags(tags));
@@ -148,7 +148,7 @@ runtime::Task<S3Result<std::optional<Copied>>> copy_once(Context* context,
         !can_share_bodies(origin.version.encryption(), encryption.record)) {
         CO_TRY_ASSIGN(stored, co_await store_copy(
                                   &target, &origin, objects::ByteRange{0, origin.version.size()},
-                                  algorithm_for(*copy, origin.version), encryption.sealer));
+                                  algorithm_for(*copy, origin.version), encryption.sealing_key));
         take_stored(*stored, put);
     } else {
         for (std::string& blob : blobs_of(origin.version)) put.add_shared_blobs(std::move(blob));
@@ -220,7 +220,7 @@ runtime::Task<S3Result<Reply>> copy_object(Context* context, const VerifiedReque
                                            RequestBody* body) {
     CO_TRY_ASSIGN(CopySource source,
                   parse_copy_source(request->head().header("x-amz-copy-source").value_or("")));
-    source.pace = body->pace();
+    source.throttle = body->throttle();
     // A version that is named is brought back.
     const bool onto_itself =
         source.bucket == request->bucket() && source.key == request->key() && !source.version;

@@ -8,7 +8,7 @@
 #include "meta/view/forced_delete.h"
 #include "meta/view/named_versions.h"
 #include "s3/minio/extensions.h"
-#include "s3/ops/answer.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/version_ids.h"

@@ -7,7 +7,7 @@
 #include "base/encoding.h"
 #include "meta/schema/limits.h"
 #include "runtime/sync.h"
-#include "s3/audit/notes.h"
+#include "s3/audit/records.h"
 #include "s3/front/operations.h"
 #include "s3/minio/first_slash.h"
 #include "s3/ops/access.h"
@@ -76,9 +76,9 @@ runtime::Task<DeleteOutcome> delete_one(Context* context, const VerifiedRequest*
     const std::string& etag = object->precondition.if_match_etag();
     SentFacts sent;
     if (!etag.empty()) sent.emplace_back("s3:if-match", etag);
-    const Question question{&kDeleteObject, request->bucket(), object->key, *version, &sent};
+    const AuthzRequest question{&kDeleteObject, request->bucket(), object->key, *version, &sent};
     const auto allowed = authorize(context, access->view, *request, question);
-    const About about{request->bucket(), object->key, *version};
+    const AuditTarget about{request->bucket(), object->key, *version};
     if (!allowed) {
         note_refusal(*context, *request, allowed.error(), &about);
         co_return DeleteOutcome{allowed.error(), {}};
@@ -169,7 +169,7 @@ std::string render_delete_result(const DeleteList& list,
     return std::move(xml).take();
 }
 
-S3Result<> check_body_is_vouched_for(const RequestHead& head, const RequestBody& body) {
+S3Result<> check_body_has_digest(const RequestHead& head, const RequestBody& body) {
     constexpr std::size_t kSha256HexDigits = 64;
     const auto payload = head.header("x-amz-content-sha256");
     const bool vouched = head.header("content-md5") || body.announced() != proto::CHECKSUM_NONE ||
@@ -181,7 +181,7 @@ S3Result<> check_body_is_vouched_for(const RequestHead& head, const RequestBody&
 
 runtime::Task<S3Result<Reply>> delete_objects(Context* context, const VerifiedRequest* request,
                                               RequestBody* body) {
-    CO_TRY(check_body_is_vouched_for(request->head(), *body));
+    CO_TRY(check_body_has_digest(request->head(), *body));
     CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));
     CO_TRY_ASSIGN(auto text, co_await read_all(body, kMaxDeleteBodyBytes));
     CO_TRY_ASSIGN(DeleteList list, parse_delete_list(text));

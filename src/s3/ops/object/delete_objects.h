@@ -49,6 +49,6 @@ std::string render_delete_result(const DeleteList& list,
 
 // Fails with InvalidRequest unless the body's integrity is protected: by Content-MD5, a checksum,
 // or a signed payload hash.
-S3Result<> check_body_is_vouched_for(const RequestHead& head, const RequestBody& body);
+S3Result<> check_body_has_digest(const RequestHead& head, const RequestBody& body);
 
 }  // namespace hamster::s3::ops

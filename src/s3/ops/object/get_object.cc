@@ -19,10 +19,11 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
     CO_TRY(check_unsigned_read(*request, version));
     CO_TRY_ASSIGN(const ReadPlan& plan,
                   plan_read(request->head(), outline, context->world->clock.unix_ms()));
-    if (Pace* const pace = body->pace(); pace != nullptr && !pace->may_read(plan.range.length)) {
+    if (RequestThrottle* const throttle = body->throttle();
+        throttle != nullptr && !throttle->may_read(plan.range.length)) {
         // The blobs of this view may be collected while it waits, so it begins anew.
         outline = {};
-        CO_TRY(co_await pace->wait_as_large_read());
+        CO_TRY(co_await throttle->wait_as_large_read());
         auto again = co_await get_object(context, request, body);
         co_return again;
     }
@@ -30,7 +31,7 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
     CO_TRY_ASSIGN(const auto& key, reading_key(*context, request->head(), version.encryption()));
     Reply reply = read_reply(plan, version, access.bucket);
     CO_TRY(add_replication_status(reply, access, request->key(), version));
-    hide_unpermitted(context, access, *request, reply);
+    remove_unpermitted_headers(context, access, *request, reply);
     CO_TRY_ASSIGN(const auto& encryption, encryption_of(access.view, version));
     add_encryption_headers(reply, request->head(), encryption, access.bucket.region());
     if (!wanted) add_expiration_header(reply, expiration_of(access, request->key(), version));

@@ -25,7 +25,7 @@ runtime::Task<S3Result<Reply>> head_object(Context* context, const VerifiedReque
     CO_TRY(reading_key(*context, request->head(), version.encryption()));
     Reply reply = read_reply(plan, version, access.bucket);
     CO_TRY(add_replication_status(reply, access, request->key(), version));
-    hide_unpermitted(context, access, *request, reply);
+    remove_unpermitted_headers(context, access, *request, reply);
     CO_TRY_ASSIGN(const auto& encryption, encryption_of(access.view, version));
     add_encryption_headers(reply, request->head(), encryption, access.bucket.region());
     if (!wanted) add_expiration_header(reply, expiration_of(access, request->key(), version));

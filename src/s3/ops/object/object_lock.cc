@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/bucket/bucket_setting.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/lock_headers.h"
 #include "s3/ops/object/read_object.h"
 #include "s3/ops/version_ids.h"

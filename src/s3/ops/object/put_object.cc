@@ -7,8 +7,8 @@
 #include "base/planted.h"
 #include "s3/ops/access.h"
 #include "s3/ops/acl.h"
-#include "s3/ops/answer.h"
 #include "s3/ops/checksums.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/conditions.h"
 #include "s3/ops/encryption.h"
 #include "s3/ops/expiry_headers.h"
@@ -28,7 +28,7 @@ S3Result<> check_early(const BucketAccess& access, const std::string& key,
     auto newest = access.view.newest(access.id, key);
     if (!newest) return std::unexpected(from_error(newest.error()));
     const bool is_there = *newest && !(*newest)->delete_marker();
-    return judge_write(precondition, is_there ? &**newest : nullptr);
+    return check_write_precondition(precondition, is_there ? &**newest : nullptr);
 }
 
 // What is kept for years must be what was sent.
@@ -85,10 +85,10 @@ runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const Verifie
     if (context->objects->refuses_bodies()) co_return refuse(ErrorCode::kInsufficientStorage);
 
     const bool announced = body->announced() != proto::CHECKSUM_NONE;
-    CO_TRY_ASSIGN(
-        Stored && stored,
-        co_await store_request_body(
-            &access, body, announced ? proto::CHECKSUM_NONE : kDefaultChecksum, encryption.sealer));
+    CO_TRY_ASSIGN(Stored && stored,
+                  co_await store_request_body(&access, body,
+                                              announced ? proto::CHECKSUM_NONE : kDefaultChecksum,
+                                              encryption.sealing_key));
     auto fits = check_put_size(stored.body.size);
     if (!fits) {
         co_await context->objects->discard(std::move(stored.body));

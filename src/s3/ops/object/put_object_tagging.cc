@@ -4,7 +4,7 @@
 
 #include "meta/schema/limits.h"
 #include "s3/ops/access.h"
-#include "s3/ops/answer.h"
+#include "s3/ops/commit.h"
 #include "s3/ops/object/read_object.h"
 #include "s3/ops/version_ids.h"
 

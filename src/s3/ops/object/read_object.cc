@@ -6,7 +6,7 @@
 #include "base/encoding.h"
 #include "meta/schema/origin.h"
 #include "meta/view/links.h"
-#include "s3/audit/notes.h"
+#include "s3/audit/records.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/conditions.h"

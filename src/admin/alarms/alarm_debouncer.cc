@@ -1,0 +1,35 @@
+#include "admin/alarms/alarm_debouncer.h"
+
+namespace hamster::admin {
+
+AlarmDebouncer::Changes AlarmDebouncer::update(const std::vector<Alarm>& found, runtime::Time now) {
+    Changes changes;
+    for (const Alarm& alarm : found) {
+        const auto [at, is_new] = entries_.try_emplace({alarm.name, alarm.subject});
+        Entry& entry = at->second;
+        if (is_new) entry.first_found = now;
+        entry.last_found = now;
+        entry.alarm = alarm;
+        if (entry.is_active || now - entry.first_found < kBeginsAfter) continue;
+        entry.is_active = true;
+        changes.begun.push_back(alarm);
+    }
+    std::erase_if(entries_, [&changes, now](const auto& named) {
+        const Entry& entry = named.second;
+        if (!entry.is_active) return entry.last_found != now;
+        if (now - entry.last_found < kEndsAfter) return false;
+        changes.ended.push_back(entry.alarm);
+        return true;
+    });
+    return changes;
+}
+
+std::vector<Alarm> AlarmDebouncer::standing() const {
+    std::vector<Alarm> alarms;
+    for (const auto& [name, entry] : entries_) {
+        if (entry.is_active) alarms.push_back(entry.alarm);
+    }
+    return alarms;
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,119 @@
+#include "admin/ops/store_copies.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/backend.h"
+#include "admin/declare.h"
+#include "base/node_names.h"
+#include "cluster/membership/copy_guard.h"
+#include "feed/export/unsent_records.h"
+#include "meta/schema/feed.h"
+#include "meta/view/fencing_tokens.h"
+
+namespace hamster::admin {
+
+using runtime::Task;
+
+namespace {
+
+// How long the alarm lasts after the last refusal.
+constexpr std::uint64_t kSecondSenderAlarmMs = 10 * meta::kFencingTokenRefusalEveryMs;
+constexpr runtime::Micros kMemberConfirmsWithin = std::chrono::seconds(5);
+
+// After this command, each receiver of replicas accepts this cluster in place of the sender that it
+// last had.
+Task<Result<void>> commit_move(ClusterCall* node) {
+    if (node->metadata->level() < meta::kHasSitesFrom) co_return Result<void>{};
+    const auto view = co_await node->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(auto move, meta::put_move_fencing_token(*view, node->control->random.next()));
+    // Not through changes(): this command names no caller in the feed, so the operation must get a
+    // record of its own.
+    CO_TRY(co_await node->metadata->propose(std::move(move)));
+    co_return Result<void>{};
+}
+
+Task<std::vector<std::string>> tell_members_of_move(cluster::Cluster* cluster) {
+    const std::vector<base::NodeId> others = cluster->links().others();
+    std::vector<Task<Result<std::string>>> calls;
+    calls.reserve(others.size());
+    for (const base::NodeId& other : others) {
+        calls.push_back(
+            cluster->links().call(other, cluster::kConfirmMove, "", kMemberConfirmsWithin));
+    }
+    const auto answers = co_await runtime::when_all(std::move(calls));
+    std::vector<std::string> not_told;
+    for (std::size_t at = 0; at < others.size(); ++at) {
+        if (answers[at]) continue;
+        const Error& error = answers[at].error();
+        not_told.push_back(cluster->roster().name_of(others[at]) + ": " +
+                           (error.code == Code::kUnavailable
+                                ? "it was not reached"
+                                : base::with_node_names(error.context)));
+    }
+    co_return not_told;
+}
+
+}  // namespace
+
+std::optional<CopyStatus> copy_status(const Backend& node, const NodeStatus& status) {
+    const rpc::Provenance provenance = node.cluster->copy_guard()->provenance();
+    if (provenance == rpc::Provenance::kOriginal) return std::nullopt;
+    CopyStatus copy{.isolated = provenance == rpc::Provenance::kIsolated};
+    const auto is_webhook = [](const TargetStatus& target) {
+        return target.name != meta::kAuditExport;
+    };
+    const bool has_second_site = status.site && !status.site->peer_url.empty();
+    if (!status.links.empty() || has_second_site) copy.held_back.emplace_back("replicas");
+    if (std::ranges::any_of(status.targets, is_webhook)) copy.held_back.emplace_back("events");
+    if (feed::exports_elsewhere(node.metadata->here()).value_or(false))
+        copy.held_back.emplace_back("audit files");
+    if (status.running_import) copy.held_back.emplace_back("an import");
+    for (std::string& work : node.reconciler->held_back())
+        copy.held_back.push_back(std::move(work));
+    return copy;
+}
+
+Result<std::vector<SecondSender>> second_senders(const meta::View& view, std::uint64_t now_ms) {
+    std::vector<SecondSender> found;
+    for (const std::string_view kind : {meta::kSentFencingToken, meta::kReceivedFencingToken}) {
+        TRY_ASSIGN(const auto fencing_tokens, meta::fencing_tokens_of_kind(view, kind));
+        for (const proto::Baton& fencing_token : fencing_tokens) {
+            if (fencing_token.refused_ms() == 0 ||
+                fencing_token.refused_ms() + kSecondSenderAlarmMs < now_ms)
+                continue;
+            found.push_back(
+                {.is_this_store = kind == meta::kSentFencingToken, .peer = fencing_token.peer()});
+        }
+    }
+    return found;
+}
+
+Task<Result<ConfirmedMove>> confirm_move(ClusterCall* node, Nothing /*request*/) {
+    cluster::CopyGuard* const guard = node->cluster->copy_guard();
+    CO_TRY(guard->may_confirm());
+    const rpc::Provenance before = guard->provenance();
+    const auto committed = co_await commit_move(node);
+    // An isolated member may have no leader until its isolation ends, so there a failed commit is
+    // no error.
+    if (before != rpc::Provenance::kIsolated || !node->cluster->links().has_others()) {
+        CO_TRY(committed);
+    }
+    ConfirmedMove answer{.was_copy = before != rpc::Provenance::kOriginal};
+    // Notify the others first: isolated ones would not accept this node's requests afterwards.
+    if (answer.was_copy) answer.not_told = co_await tell_members_of_move(node->cluster);
+    CO_TRY(co_await guard->confirm_move());
+    co_return answer;
+}
+
+std::vector<Operation> copies_operations() {
+    return {
+        declare_operation("ConfirmMove", "POST /v1/confirm-move", kChanges | kAfterStart,
+                          confirm_move,
+                          "Say that this store takes the place of the one that it was copied from")
+            .logged_as("confirmed that this store takes the place of the original"),
+    };
+}
+
+}  // namespace hamster::admin

@@ -1,0 +1,30 @@
+#include "cli/confirm.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <iostream>
+#include <ostream>
+
+#include "base/ascii_case.h"
+
+namespace hamster::cli {
+
+bool confirm(const std::string& question, std::string_view flag, Terminal& terminal) {
+    terminal.err << question;
+    if (::isatty(STDIN_FILENO) != 1) {
+        terminal.err << fmt::format(
+            "\nhamster: nothing has been changed: there is no terminal to ask at; say {} to "
+            "agree\n",
+            flag);
+        return false;
+    }
+    terminal.err << std::flush;
+    std::string typed;
+    std::getline(std::cin, typed);
+    if (base::same_ignoring_case(typed, "y") || base::same_ignoring_case(typed, "yes")) return true;
+    terminal.err << "hamster: nothing has been changed\n";
+    return false;
+}
+
+}  // namespace hamster::cli

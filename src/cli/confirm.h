@@ -1,0 +1,17 @@
+// Prompts the operator for confirmation before an action that cannot be undone. It writes to
+// standard error and reads standard input. If that is no terminal, as in a script, the answer is
+// no.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "cli/terminal.h"
+
+namespace hamster::cli {
+
+// `question` ends with "[y/N] ". Without a terminal it returns false, and names `flag` as the way
+// to confirm.
+bool confirm(const std::string& question, std::string_view flag, Terminal& terminal);
+
+}  // namespace hamster::cli

@@ -1,0 +1,273 @@
+#include "cli/minio/settings.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <functional>
+#include <utility>
+
+#include "admin/ops/master_keys.h"
+#include "base/encoding.h"
+#include "base/log.h"
+#include "cli/config/sources.h"
+#include "cli/minio/default_buckets.h"
+#include "cli/minio/protections.h"
+#include "feed/webhooks/address.h"
+#include "feed/webhooks/authentication.h"
+#include "http/url.h"
+#include "meta/schema/cluster_settings.h"
+#include "meta/schema/feed.h"
+#include "meta/view/feed_targets.h"
+#include "node/declared.h"
+#include "s3/front/address.h"
+#include "transfer/declaration/declaration.h"
+
+namespace hamster::cli::minio {
+
+namespace {
+
+void declare(const std::string& source, const std::string& values,
+             transfer::Declaration declaration, MinioSettings* minio_settings) {
+    const auto kept = std::make_shared<const transfer::Declaration>(std::move(declaration));
+    minio_settings->declared.push_back(std::make_shared<const node::Declared>(
+        node::Declared{.source = source,
+                       .make = [kept](const meta::View&) { return kept; },
+                       .fingerprint = source + "=" + values}));
+}
+
+Result<void> read_addresses(Variables* variables, const Args& ours, MinioSettings* minio_settings) {
+    if (!ours.was_given("domain")) {
+        minio_settings->domains = s3::domains_of(variables->take("MINIO_DOMAIN"));
+    }
+    for (const char* name : {"MINIO_REGION", "MINIO_SITE_REGION", "MINIO_REGION_NAME"}) {
+        if (ours.was_given("region")) break;
+        if (minio_settings->region.empty() || minio_settings->region == variables->look(name)) {
+            minio_settings->region = variables->take(name);
+        }
+        if (base::uri_encode(minio_settings->region, false) == minio_settings->region) continue;
+        return fail(Code::kInvalid, fmt::format("{} must be a name such as eu-west-1", name));
+    }
+    const std::string s3 = ours.was_given("public-url") ? "" : variables->take("MINIO_SERVER_URL");
+    if (!s3.empty()) {
+        const auto url = http::parse_url(s3);
+        if (!url || url->target != "/") {
+            return fail(Code::kInvalid,
+                        "MINIO_SERVER_URL must be like https://s3.example.com, without a path");
+        }
+        minio_settings->public_url = url->origin.text();
+    }
+    TRY_ASSIGN(const auto redirects, variables->take_switch("MINIO_BROWSER_REDIRECT"));
+    const std::string console = variables->take("MINIO_BROWSER_REDIRECT_URL");
+    if (console.empty() || redirects == false || ours.value("console") == "none") return {};
+    const auto url = http::parse_url(console);
+    if (!url) return fail(url.error(), "MINIO_BROWSER_REDIRECT_URL");
+    minio_settings->console_url = url->text();
+    return {};
+}
+
+Result<void> read_origins(Variables* variables, MinioSettings* minio_settings) {
+    const std::string name = "MINIO_API_CORS_ALLOW_ORIGIN";
+    const std::string origins = variables->take(name);
+    if (origins.empty()) return {};
+    transfer::Declaration declaration;
+    const auto set = meta::set_cors_origins(origins, &declaration.cluster.settings);
+    if (!set) return fail(set.error(), name);
+    declaration.cluster.named[proto::ClusterSettings::kCorsOriginsFieldNumber] = 0;
+    declare(name, origins, std::move(declaration), minio_settings);
+    return {};
+}
+
+// NAME:KEY; empty: there is none.
+Result<std::string> named_master_key(Variables* variables) {
+    std::string plain = variables->take("MINIO_KMS_SECRET_KEY");
+    FoundSetting file{variables->take("MINIO_KMS_SECRET_KEY_FILE"), "MINIO_KMS_SECRET_KEY_FILE"};
+    std::error_code ignored;
+    if (file.value.empty()) {
+        // Compose files only mount it, because MinIO's image names it.
+        file.value = "/run/secrets/kms_master_key";
+        if (!plain.empty() || !std::filesystem::exists(file.value, ignored)) return plain;
+    }
+    const auto mounted = std::filesystem::path("/run/secrets") / file.value;
+    if (std::filesystem::exists(mounted, ignored)) file.value = mounted.string();
+    // MinIO's image names this one for everybody.
+    if (file.value == "kms_master_key" && !std::filesystem::exists(file.value, ignored)) {
+        if (plain.empty()) {
+            LOG_WARN("cli", "{} gives no master key: there is no file {}", file.variable,
+                     mounted.string());
+        }
+        return plain;
+    }
+    TRY_ASSIGN(std::string saved, read_secret_file(file));
+    if (saved.empty()) return fail(Code::kInvalid, file.variable + ": its file is empty");
+    if (plain.empty() || plain == saved) return saved;
+    return fail(Code::kInvalid,
+                "MINIO_KMS_SECRET_KEY and MINIO_KMS_SECRET_KEY_FILE differ: keep one of them");
+}
+
+// The nodes of an older cluster get the key one after the other. Until all have it, no named key
+// can be made, and the first must be ready all the same.
+Result<std::shared_ptr<const transfer::Declaration>> declare_key_name(const std::string& name,
+                                                                      const meta::View& view) {
+    TRY_ASSIGN(const auto keys, view.master_keys());
+    TRY_ASSIGN(const auto nodes, view.nodes());
+    bool all_have_it = nodes.size() <= 1;
+    for (const proto::MasterKey& key : keys) {
+        if (key.name() == name) return nullptr;
+        for (const auto& version : key.versions()) all_have_it |= !version.outside().empty();
+    }
+    if (all_have_it) {
+        return std::make_shared<transfer::Declaration>(
+            transfer::Declaration{.master_keys = {{.name = name}}});
+    }
+    LOG_WARN("cli", "MINIO_KMS_SECRET_KEY: once all nodes have it, run `hamster kms key create {}`",
+             name);
+    return nullptr;
+}
+
+// A node with a master key encrypts all new objects, except after `hamster encrypt -off`.
+Result<std::shared_ptr<const transfer::Declaration>> declare_encryption(const meta::View& view) {
+    TRY_ASSIGN(const auto rule, view.encryption());
+    if (!rule || rule->is_on()) return nullptr;
+    TRY_ASSIGN(const auto own, view.master_key(""));
+    TRY_ASSIGN(const auto nodes, view.nodes());
+    if (!own && nodes.size() > 1) {  // as with a named key
+        LOG_WARN("cli",
+                 "MINIO_KMS_AUTO_ENCRYPTION: first start all nodes with only the key, and run "
+                 "`hamster encrypt`");
+        return nullptr;
+    }
+    auto declaration = std::make_shared<transfer::Declaration>();
+    declaration->cluster.encrypts_all = true;
+    return declaration;
+}
+
+Result<void> read_encryption(Variables* variables, const Args& ours,
+                             MinioSettings* minio_settings) {
+    constexpr std::string_view kForm =
+        "MINIO_KMS_SECRET_KEY, or its file, must be a short name, a colon and 32 bytes in base64. "
+        "To make one: echo my-key:$(openssl rand -base64 32)";
+    TRY_ASSIGN(const auto encrypts_all, variables->take_switch("MINIO_KMS_AUTO_ENCRYPTION"));
+    TRY_ASSIGN(const std::string key, named_master_key(variables));
+    minio_settings->must_encrypt = encrypts_all == true;
+    if (minio_settings->must_encrypt) {
+        minio_settings->declared.push_back(std::make_shared<const node::Declared>(node::Declared{
+            .source = "MINIO_KMS_AUTO_ENCRYPTION", .make = declare_encryption, .fingerprint = ""}));
+    }
+    if (key.empty()) {
+        const bool has_ours = ours.was_given("master-key-file") ||
+                              ours.was_given("master-key-command") ||
+                              ours.was_given("master-key-vault");
+        if (encrypts_all != true || has_ours) return {};
+        return fail(Code::kInvalid,
+                    fmt::format("MINIO_KMS_AUTO_ENCRYPTION needs a key. {}", kForm));
+    }
+    const std::string name = key.substr(0, key.find(':'));
+    minio_settings->master_key = key.substr(std::min(name.size() + 1, key.size()));
+    if (base::base64_decode(minio_settings->master_key).value_or("").size() != 32 ||
+        !admin::check_master_key_name(name)) {
+        return fail(Code::kInvalid, std::string(kForm));
+    }
+    minio_settings->declared.push_back(std::make_shared<const node::Declared>(
+        node::Declared{.source = "MINIO_KMS_SECRET_KEY",
+                       .make = std::bind_front(declare_key_name, name),
+                       .fingerprint = ""}));
+    return {};
+}
+
+// To remove it would lose the events that wait.
+Result<std::shared_ptr<const transfer::Declaration>> warn_of_stored_webhook(
+    const std::string& name, const meta::View& view) {
+    TRY_ASSIGN(const auto stored, meta::feed_target(view, name));
+    if (stored) {
+        LOG_WARN("cli",
+                 "the webhook {0} still gets events, although its variable is off. To end that, "
+                 "run `hamster webhook remove {0}`",
+                 name);
+    }
+    return nullptr;
+}
+
+Result<void> read_webhook(Variables* variables, const std::string& ending,
+                          MinioSettings* minio_settings) {
+    const auto name_of = [&ending](std::string_view part) {
+        return fmt::format("MINIO_NOTIFY_WEBHOOK_{}{}", part, ending);
+    };
+    TRY_ASSIGN(const auto is_on, variables->take_switch(name_of("ENABLE")));
+    const std::string name = ending.empty() ? "_" : ending.substr(1);
+    if (is_on == false && meta::is_webhook_name(name)) {
+        minio_settings->declared.push_back(std::make_shared<const node::Declared>(
+            node::Declared{.source = name_of("ENABLE"),
+                           .make = std::bind_front(warn_of_stored_webhook, name),
+                           .fingerprint = ""}));
+    }
+    if (is_on != true) return {};
+    if (!meta::is_webhook_name(name)) {
+        return fail(Code::kInvalid,
+                    fmt::format("{}: the name of a webhook has up to {} letters, digits or -_.",
+                                name_of("ENABLE"), meta::kMaxWebhookNameBytes));
+    }
+    const std::string url = variables->take(name_of("ENDPOINT"));
+    if (const auto address = feed::parse_webhook_url(url); !address) {
+        return fail(address.error(), name_of("ENDPOINT"));
+    }
+    const std::string token = variables->take(name_of("AUTH_TOKEN"));
+    if (const auto header = feed::authorization_of(token); !header && !token.empty()) {
+        return fail(header.error(), name_of("AUTH_TOKEN"));
+    }
+    variables->take(name_of("QUEUE_DIR"));  // events always wait on disk
+    variables->take(name_of("COMMENT"));
+    const transfer::DeclaredWebhook webhook{.name = name,
+                                            .url = transfer::DeclaredSecret{.value = url},
+                                            .dialect = "minio",
+                                            .token = transfer::DeclaredSecret{.value = token}};
+    declare(name_of("ENDPOINT"), url + " " + token, {.webhooks = {webhook}}, minio_settings);
+    return {};
+}
+
+}  // namespace
+
+Result<MinioSettings> read_minio_settings(Variables* variables, const Args& ours) {
+    TRY(check_protections(variables, ours.was_given("tls-cert")));
+    MinioSettings minio_settings;
+    TRY(read_addresses(variables, ours, &minio_settings));
+    TRY(read_origins(variables, &minio_settings));
+    TRY(read_encryption(variables, ours, &minio_settings));
+    for (const std::string& ending : variables->endings_of("MINIO_NOTIFY_WEBHOOK_ENABLE")) {
+        TRY(read_webhook(variables, ending, &minio_settings));
+    }
+    if (const std::string list = variables->take("MINIO_DEFAULT_BUCKETS"); !list.empty()) {
+        TRY_ASSIGN(node::Declared buckets, default_buckets(list));
+        minio_settings.declared.push_back(
+            std::make_shared<const node::Declared>(std::move(buckets)));
+    }
+    TRY_ASSIGN(minio_settings.clients, read_openid_clients(variables));
+    return minio_settings;
+}
+
+Result<void> apply_minio_settings(const MinioSettings& minio_settings, crypto::KeySource* random,
+                                  node::Options* options) {
+    if (!minio_settings.domains.empty()) options->s3.domain = minio_settings.domains;
+    // Clients may still name any region: -region refuses some requests that MinIO takes.
+    if (!minio_settings.region.empty()) options->s3.region = minio_settings.region;
+    if (!minio_settings.public_url.empty()) {
+        options->console.public_url = minio_settings.public_url;
+        options->s3.public_host = s3::domain_of(minio_settings.public_url);
+    }
+    options->s3.console_url = minio_settings.console_url;
+    options->must_encrypt = minio_settings.must_encrypt;
+    if (!minio_settings.master_key.empty()) {
+        TRY_ASSIGN(auto wrapper, crypto::make_key_file_wrapper(minio_settings.master_key, random));
+        crypto::KeyWrappers& wrappers = options->key_wrappers;
+        (wrappers.present == nullptr ? wrappers.present : wrappers.older.emplace_back()) = wrapper;
+    }
+    auto clients = minio_settings.clients;
+    if (!options->is_isolated) {
+        TRY(fetch_issuers(options->fetch, &clients));
+    }
+    auto declared = minio_settings.declared;
+    declared.push_back(std::make_shared<const node::Declared>(providers_of(std::move(clients))));
+    options->declared.insert(options->declared.begin(), declared.begin(), declared.end());
+    return {};
+}
+
+}  // namespace hamster::cli::minio

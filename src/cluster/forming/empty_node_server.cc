@@ -1,0 +1,71 @@
+#include "cluster/forming/empty_node_server.h"
+
+#include <utility>
+
+#include "cluster/membership/join.h"
+#include "cluster/trust/trust.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kLobbyServesWithin = std::chrono::seconds(5);
+constexpr std::size_t kSpellBytes = 16;
+
+// TLS needs a certificate. Nobody trusts this one.
+Result<std::shared_ptr<const runtime::NodeTls>> passing_certificate(runtime::World* control,
+                                                                    crypto::KeySource* keys) {
+    const std::uint64_t now_ms = control->clock.unix_ms();
+    const auto issuer = crypto::Issuer::found(keys, control->random.id<base::ClusterId>(), now_ms);
+    const auto key = crypto::SigningKey::generate(keys);
+    TRY_ASSIGN(auto certificate, issuer.issue(keys, crypto::SigningRequest::make(key),
+                                              control->random.id<base::NodeId>(), now_ms));
+    return to_tls({issuer.ca(), std::move(certificate), key});
+}
+
+}  // namespace
+
+EmptyNodeServer::EmptyNodeServer(runtime::World* control, crypto::KeySource* keys,
+                                 const crypto::Key256& key, const PeerList* peers, EmptySelf self)
+    : control_(control),
+      keys_(keys),
+      key_(key),
+      peers_(peers),
+      self_(std::move(self)),
+      // Members still dial the node that had this address: it is not here.
+      port_(control,
+            {.member = [](rpc::StreamPtr) {},
+             .stranger = [this](rpc::StreamPtr stream) { return serve(std::move(stream)); }}) {
+    const crypto::Key256 spell = keys->key();
+    self_.spell = base::as_text(spell.bytes()).substr(0, kSpellBytes);
+}
+
+Result<void> EmptyNodeServer::open(const std::string& address) {
+    TRY(control_->network.check_free(address));
+    TRY_ASSIGN(tls_, passing_certificate(control_, keys_));
+    return port_.open(address, tls_);
+}
+
+Task<void> EmptyNodeServer::serve(rpc::StreamPtr stream) {
+    stream->set_deadline(control_->clock.now() + kLobbyServesWithin);
+    auto bytes = co_await read_message(stream.get(), kMaxJoinRequest);
+    proto::JoinRequest request;
+    if (!bytes || !request.ParseFromString(*bytes)) co_return;
+    const proto::JoinReply reply = reply_to(key_, request.question(), answer(request));
+    auto sent = co_await write_message(stream.get(), reply.SerializeAsString());
+    if (sent) co_await stream->shutdown();
+}
+
+Result<proto::PeerAnswer> EmptyNodeServer::answer(const proto::JoinRequest& request) const {
+    TRY(open_question(key_, tls_->certificate, request.question()));
+    proto::PeerAnswer answer;
+    answer.set_state(proto::PeerAnswer::EMPTY);
+    answer.set_spell(self_.spell);
+    answer.set_peers(peers_->text());
+    answer.set_entry(self_.entry);
+    return answer;
+}
+
+}  // namespace hamster::cluster

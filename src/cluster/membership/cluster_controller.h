@@ -1,0 +1,140 @@
+// Runs the jobs that manage the cluster, and serves `status`, `can-stop`, `transfer-leadership` and
+// `remove`. Every node keeps its own row in the metadata up to date. The leader polls the health of
+// every member each second, and changes the Raft configuration, one node at a time, as
+// voter_policy.h decides. The class also owns the controllers for layout, durability and format
+// level, which use the same health reports. Use it only on the control loop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "cluster/host.h"
+#include "cluster/layout/disk_admin.h"
+#include "cluster/layout/durability_monitor.h"
+#include "cluster/layout/layout_controller.h"
+#include "cluster/membership/divergence_checker.h"
+#include "cluster/membership/level_controller.h"
+#include "cluster/membership/misconfig_detector.h"
+#include "cluster/membership/removal.h"
+#include "cluster/membership/topology.h"
+#include "cluster/membership/voter_policy.h"
+#include "cluster/transport/link_watch.h"
+#include "cluster/transport/links.h"
+#include "cluster/transport/roster.h"
+#include "jobs/runner.h"
+#include "meta/replica/replica.h"
+#include "proto/cluster.pb.h"
+#include "runtime/sync.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+class ClusterController {
+  public:
+    // `self` describes this node, and is written to its row. The pointers must outlive this object.
+    ClusterController(runtime::World* control, meta::Replica* replica, Links* links,
+                      const Roster* roster, Rejoin* rejoin, proto::Node self, NodeHooks host);
+    // Called once, when this node learns that it was removed.
+    void on_removed(std::function<void()> call) { on_removed_ = std::move(call); }
+    void note_removed(const std::string& why);
+    void start(jobs::Group* group);
+    // Call it after the group that was passed to start() has stopped.
+    runtime::Task<void> stop();
+
+    // Gets the status from the leader; fails with kUnavailable if there is none. `live_from` has an
+    // effect only if this node is the leader.
+    runtime::Task<Result<proto::ClusterStatus>> status(LiveFrom live_from = LiveFrom::kRows);
+    // Checks whether a node, host or zone can be stopped safely. kNotFound: it has no member.
+    runtime::Task<Result<proto::CanStopReply>> can_stop(proto::CanStopRequest request);
+    // Transfers leadership to the voter `to`, or to the fittest if zero. Returns once that one
+    // leads.
+    runtime::Task<Result<NodeId>> transfer(NodeId to);
+    // See Removal.
+    runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr) {
+        return removal_.remove(node, through);
+    }
+    runtime::Task<Result<NodeLoss>> remove_lost(NodeId node, bool agreed,
+                                                meta::Group* through = nullptr) {
+        return removal_.remove_lost(node, agreed, through);
+    }
+    // Warnings about nodes that run twice, have other root keys, or are in another recovery epoch.
+    [[nodiscard]] std::vector<std::string> misconfig_notes() const;
+    // The members as this node sees them. Only the leader has complete information.
+    [[nodiscard]] proto::ClusterStatus members_here() const;
+    // These serve the operator's subcommands on layout, disks and durability.
+    [[nodiscard]] LayoutController& layout() { return layout_; }
+    [[nodiscard]] DiskAdmin& disks() { return disks_; }
+    [[nodiscard]] DurabilityMonitor& durability() { return durability_; }
+
+  private:
+    struct Seen {
+        std::optional<runtime::Time> answered;  // the time of its last response
+        bool answers = false;                   // whether the last health request succeeded
+        bool is_asked = false;
+        proto::Health health;
+    };
+
+    jobs::Step tell();
+    jobs::Step keep_members(jobs::Job* job);
+    void ask_all();
+    enum class Whom : std::uint8_t { kAll, kUnsettled };
+    runtime::Task<void> ask_now(Whom whom);
+    runtime::Task<void> ask_one(NodeId node);
+    runtime::Task<bool> ask_health(NodeId node);
+    runtime::Task<Result<std::string>> answer_health(NodeId from, std::string payload);
+    void note_address_hint(NodeId node, const std::string& address, AddressHints::Source source);
+    void compare_keys();
+    jobs::Step keep_voters(jobs::Job* job);
+    jobs::Step keep_level(jobs::Job* job);
+    [[nodiscard]] proto::Health health() const;
+
+    // Rejoining nodes; see cluster_controller_rejoin.cc.
+    [[nodiscard]] bool is_returning(NodeId node) const;
+    runtime::Task<void> allow_rejoin(NodeId node);
+    runtime::Task<Result<std::string>> answer_return(std::string payload);
+    runtime::Task<void> readmit(NodeId from, proto::Node node);
+
+    void note_refusal(NodeId node);
+    runtime::Task<void> call_on_removed();
+    [[nodiscard]] bool leads() const;
+    [[nodiscard]] Facts facts() const;
+    [[nodiscard]] bool is_reachable(NodeId node) const;
+    runtime::Task<Result<void>> judge_stop(Outage outage);
+    runtime::Task<Result<bool>> answers_somebody(NodeId node);
+    runtime::Task<Result<proto::ClusterStatus>> status_here(LiveFrom live_from);
+    runtime::Task<Result<std::string>> answer_status();
+    runtime::Task<Result<std::string>> answer_can_stop(std::string payload);
+    runtime::Task<Result<std::string>> answer_transfer(std::string payload);
+    runtime::Task<Result<std::string>> ask_leader(rpc::Method method, std::string payload);
+
+    runtime::World* control_;
+    meta::Replica* replica_;
+    Links* links_;
+    const Roster* roster_;
+    Rejoin* rejoin_;
+    const proto::Node self_;
+    const NodeId self_id_;
+    const NodeHooks host_;
+    bool has_told_of_old_address_ = false;
+    bool holds_level_ = true;  // whether this node blocks a higher format level; true until checked
+    std::function<void()> on_removed_;
+    std::map<NodeId, Seen> seen_;
+    LayoutController layout_;
+    DurabilityMonitor durability_;
+    Removal removal_;
+    DiskAdmin disks_{control_, replica_, &layout_, [this] { return status(LiveFrom::kCensus); }};
+    LevelController level_;
+    DivergenceChecker states_;
+    MisconfigDetector misconfig_;
+    LinkWatch link_watch_{control_, links_, roster_, self_id_};
+    std::string key_difference_;  // as the leader has found it
+    runtime::Time ask_at_{};
+    runtime::Gate gate_;
+};
+
+}  // namespace hamster::cluster

@@ -1,0 +1,87 @@
+#include "cluster/membership/divergence_checker.h"
+
+#include <fmt/format.h>
+
+namespace hamster::cluster {
+
+using base::LogIndex;
+
+StateSum DivergenceChecker::told_by(NodeId node, std::uint64_t sum, LogIndex copied) const {
+    const bool is_voter = replica_->driver().core().members().is_voter(node);
+    return {node, sum, is_voter, copied <= replica_->agreed()};
+}
+
+void DivergenceChecker::judge() {
+    const auto mine = replica_->sum_after(compared_);
+    if (compared_.value == 0 || !mine) return;
+    const raft::Core& core = replica_->driver().core();
+    std::vector<StateSum> all{told_by(core.leader(), *mine, replica_->copied())};
+    for (const auto& [id, told] : told_) {
+        if (roster_->find(id) != nullptr) all.push_back(told);
+    }
+    const StateVerdict verdict = judge_states(all, core.members().voters.size());
+    open_ = verdict.open;
+    if (!verdict.agreed) return;
+    agreed_ = compared_;
+    agreed_sum_ = *verdict.agreed;
+    if (*mine == agreed_sum_) {
+        replica_->note_agreed(agreed_);
+    } else {
+        replica_->doubt(agreed_);
+    }
+}
+
+void DivergenceChecker::begin_round() {
+    judge();
+    told_.clear();
+    compared_ = next_;
+    const auto mine = replica_->sum();
+    next_ = mine ? mine->index : LogIndex{};
+}
+
+void DivergenceChecker::ask(proto::HealthRequest* request) const {
+    request->set_compared_index(compared_.value);
+    request->set_agreed_index(agreed_.value);
+    request->set_agreed_sum(agreed_sum_);
+}
+
+void DivergenceChecker::hear(NodeId node, const proto::Health& health) {
+    if (health.wants_state()) return replica_->send_state(node, LogIndex{health.applied()});
+    if (health.summed_index() == 0 || health.summed_index() != compared_.value) return;
+    told_[node] = told_by(node, health.sum(), LogIndex{health.copied_index()});
+}
+
+void DivergenceChecker::forget() {
+    told_.clear();
+    open_.clear();
+    compared_ = next_ = agreed_ = {};
+}
+
+// A node doubts its rows only if its own checksum differs. One that it no longer has proves
+// nothing.
+void DivergenceChecker::answer(const proto::HealthRequest& request, proto::Health* health) {
+    if (const LogIndex agreed{request.agreed_index()}; agreed.value != 0) {
+        const auto mine = replica_->sum_after(agreed);
+        if (mine && *mine == request.agreed_sum()) replica_->note_agreed(agreed);
+        if (mine && *mine != request.agreed_sum()) replica_->doubt(agreed);
+    }
+    const LogIndex compared{request.compared_index()};
+    const auto sum = compared.value == 0 ? std::nullopt : replica_->sum_after(compared);
+    if (!sum || replica_->is_in_doubt()) return;
+    health->set_summed_index(compared.value);
+    health->set_sum(*sum);
+    health->set_copied_index(replica_->copied().value);
+}
+
+std::string DivergenceChecker::note() const {
+    if (open_.empty()) return {};
+    std::string names;
+    for (const NodeId& id : open_) names += (names.empty() ? "" : ", ") + roster_->name_of(id);
+    return fmt::format(
+        "the metadata of {} differs, and there is no majority that says who is right: please "
+        "report "
+        "it with their logs, and replace the one that you trust less, but keep its data directory",
+        names);
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,32 @@
+#include "cluster/membership/divergence_policy.h"
+
+#include <algorithm>
+#include <map>
+
+namespace hamster::cluster {
+
+StateVerdict judge_states(const std::vector<StateSum>& all, std::size_t voters) {
+    std::size_t answered = 0;
+    std::map<std::uint64_t, std::size_t> voted;      // by sum
+    std::map<std::uint64_t, std::size_t> witnessed;  // the same of witnesses
+    for (const StateSum& one : all) {
+        if (!one.is_voter) continue;
+        ++answered;
+        ++voted[one.sum];
+        if (one.is_independent) ++witnessed[one.sum];
+    }
+    StateVerdict verdict;
+    if (answered == voters && voted.size() == 1) {
+        verdict.agreed = voted.begin()->first;
+        return verdict;
+    }
+    for (const auto& [sum, count] : witnessed) {
+        if (count > voters / 2) verdict.agreed = sum;
+    }
+    const auto is_other = [&all](const StateSum& one) { return one.sum != all.front().sum; };
+    if (verdict.agreed || std::ranges::none_of(all, is_other)) return verdict;
+    for (const StateSum& one : all) verdict.open.push_back(one.id);
+    return verdict;
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,26 @@
+// The file in which the rollback detector (rollback_detector.h) saves the Raft progress that this
+// node has seen of the other members, and its own recent runs (own_runs.h). The content is a lower
+// bound: a stale or missing file can hide a rollback, but all that it says was once true. The
+// format is in docs/formats/data-directory.md.
+#pragma once
+
+#include <string_view>
+
+#include "base/result.h"
+#include "proto/cluster.pb.h"
+#include "proto/raft.pb.h"
+#include "runtime/world.h"
+
+namespace hamster::cluster {
+
+inline constexpr std::string_view kRollbackFile = "cluster.witness";
+
+// Returns the empty content for a node in this recovery epoch.
+proto::Witnessed empty_rollback_file(const proto::Epoch& epoch);
+// Returns the empty content if the file is unreadable, or predates a recovery or this node's
+// rejoin.
+runtime::Task<proto::Witnessed> load_rollback_file(runtime::Disk* disk, proto::Epoch epoch);
+// Durable when it returns.
+runtime::Task<Result<void>> store_rollback_file(runtime::Disk* disk, proto::Witnessed witnessed);
+
+}  // namespace hamster::cluster

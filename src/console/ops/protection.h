@@ -1,0 +1,37 @@
+// Computes how a bucket's settings protect or expose an object under a given key: who may read it,
+// when a lifecycle rule expires it, and to how many sites it is replicated. copy_plan.h compares
+// this before and after a copy or move, because an object can lose protection by its new location
+// alone, even if it keeps all its own attributes.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "iam/fault.h"
+#include "meta/view/view.h"
+#include "s3/auth/rights.h"
+
+namespace hamster::console {
+
+struct PlacedFile {
+    proto::Bucket bucket;
+    std::string key;
+    proto::Version version;
+};
+
+struct Protection {
+    enum class Readers : std::uint8_t { kChosen, kAllUsers, kAnybody };
+    Readers readers = Readers::kChosen;
+    std::uint64_t expires_ms = UINT64_MAX;  // by a lifecycle rule
+    std::size_t replicas = 0;               // at other sites
+};
+
+// Returns the condition keys that a policy sees for a read of the object over TLS.
+s3::SentFacts facts_of_reading(const PlacedFile& file);
+
+// As if the file were written now.
+iam::Outcome<Protection> protection_of(const meta::View& view, PlacedFile file,
+                                       std::uint64_t now_ms);
+
+}  // namespace hamster::console

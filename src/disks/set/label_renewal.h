@@ -1,0 +1,18 @@
+// Rewrites the disks' label files at each start and stop of the node, so that a later start
+// recognizes disks that were restored from an earlier backup. A label records the inode of its own
+// file, and a mismatch reveals a copy. `DiskSet` calls these functions on the control loop.
+#pragma once
+
+#include "disks/set/set_state.h"
+
+namespace hamster::disks {
+
+// Replaces each label by a new file. A restore that writes into the existing files then leaves a
+// label that describes another inode, as any other copy does. A disk that has no space keeps its
+// file. Nothing else may use the set meanwhile.
+runtime::Task<void> renew_label_files(SetState* set);
+
+// Gives the fast directory the present record, which is later than that of any backup of the disks.
+runtime::Task<Result<void>> label_fast_dir(SetState* set, AttachedDiskPtr fast);
+
+}  // namespace hamster::disks

@@ -1,0 +1,188 @@
+#include "feed/webhooks/webhook_client.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding.h"
+#include "base/text.h"
+#include "feed/target_secrets.h"
+#include "feed/webhooks/address.h"
+#include "feed/webhooks/authentication.h"
+#include "s3/events/event_json.h"
+
+namespace hamster::feed {
+
+using runtime::Task;
+
+namespace {
+
+// An answer is read only so that its connection can be kept. A longer or slower one is dropped.
+constexpr std::size_t kMaxWebhookAnswerBytes = 64U << 10U;
+constexpr runtime::Micros kWebhookAnswerEndsWithin = std::chrono::seconds(1);
+constexpr std::size_t kAnswerExcerptBytes = 500;
+// Somebody waits for a test, and so does a node that stops.
+constexpr std::uint64_t kWebhookTestWithinMs = 10'000;
+
+std::string why_refused(const http::Head& head, const http::Url& asked) {
+    const unsigned status = head.status;
+    if (status / 100 == 2) return {};
+    std::string hint;
+    if (status / 100 == 3) {
+        const auto to = http::resolve_reference(asked, head.find("Location").value_or(""));
+        const bool is_elsewhere = to && to->origin != asked.origin;
+        hint = fmt::format(", a redirect{}, which is not followed: give the webhook the final URL",
+                           is_elsewhere ? " to " + to->origin.text() : "");
+    } else if (status == 401 || status == 403) {
+        hint = ": check the token and the signing secret";
+    } else if (status == 404 || status == 405) {
+        hint = ": check the path of the URL";
+    }
+    return fmt::format("the receiver answers {}{}", status, hint);
+}
+
+std::string why_unanswered(const Error& error, std::chrono::milliseconds within) {
+    const std::string& why = error.context;
+    if (why.contains("wrong version number")) {
+        return "the receiver does not speak TLS on this port. If that is meant, begin the URL "
+               "with http://";
+    }
+    if (why.contains("certificate verify failed") &&
+        (why.contains("issuer") || why.contains("self") || why.contains("first certificate") ||
+         why.contains("signature"))) {
+        return "the receiver cannot be reached: " + why + ". Give the file of its CA with -ca";
+    }
+    switch (error.code) {
+        case Code::kUnavailable:
+            return "the receiver cannot be reached: " + why;
+        case Code::kTimeout:
+            return fmt::format("the receiver does not answer within {} s",
+                               static_cast<double>(within.count()) / 1000);
+        case Code::kClosed:
+            return "the receiver closes the connection without an answer";
+        case Code::kCorrupt:
+        case Code::kTooLarge:
+            return "the receiver's answer cannot be read as HTTP: " + error.context;
+        default:
+            return error.context;
+    }
+}
+
+// As much of it as comes in time.
+Task<std::string> read_answer_body(http::Response* response, runtime::Clock* clock) {
+    response->finish_by(clock->now() + kWebhookAnswerEndsWithin);
+    std::string body;
+    while (body.size() < kMaxWebhookAnswerBytes) {
+        const auto piece = co_await response->read();
+        if (!piece || piece->empty()) break;
+        body += base::as_text(*piece);
+    }
+    co_return body;
+}
+
+// Else it ends only with its connection.
+bool has_known_end(const http::Head& head) {
+    return head.status == 204 || head.content_length || head.find("Transfer-Encoding");
+}
+
+}  // namespace
+
+Result<std::unique_ptr<WebhookClient>> WebhookClient::open(const Context* context,
+                                                           const proto::FeedTarget& target,
+                                                           std::uint64_t begun) {
+    TRY(jobs::check_egress_gate(context->egress_gate));
+    TRY_ASSIGN(const proto::TargetSecrets secrets, open_secrets(*context->secrets, target));
+    TRY_ASSIGN(const WebhookAddress address, parse_webhook_url(secrets.url()));
+    http::ClientOptions options;
+    options.proxies = context->options.proxies;
+    options.ca_pem = target.ca();
+    options.can_abort = true;
+    if (!target.webhook().is_named_on_node()) options.guard = refuse_link_local;
+    std::unique_ptr<WebhookClient> receiver(new WebhookClient(context, std::move(options)));
+    receiver->dialect_ = target.webhook().dialect();
+    receiver->url_ = address.url;
+    receiver->id_start_ = fmt::format("{}_{}", context->cluster.hex().substr(0, 16), begun);
+    receiver->signing_key_ = secrets.signing_key();
+    std::string& authorization = receiver->authorization_;
+    if (!secrets.token().empty()) {
+        TRY_ASSIGN(authorization, authorization_of(secrets.token()));
+    } else if (!address.login.empty()) {
+        authorization = "Basic " + base::base64_encode(base::as_bytes(address.login));
+    }
+    const std::string& path = address.url.target;
+    const std::size_t query = std::min(path.find('?'), path.size());
+    receiver->secrets_ = {authorization.substr(authorization.find(' ') + 1), address.login,
+                          path.substr(0, query), path.substr(query)};
+    return receiver;
+}
+
+Task<PostOutcome> WebhookClient::post(std::uint64_t sequence, std::string body) {
+    const std::chrono::milliseconds within(context_->options.answer_within_ms);
+    http::Request request = request_for(std::to_string(sequence), std::move(body), within);
+    auto response = co_await client_.open(std::move(request));
+    if (!response) {
+        // Bytes that follow an answer spoil the next one on its connection.
+        if (response.error().code == Code::kCorrupt) keeps_connections_ = false;
+        co_return PostOutcome{.error = why_unanswered(response.error(), within)};
+    }
+    if (keeps_connections_ && has_known_end(response->head())) {
+        co_await read_answer_body(&*response, &context_->control->clock);
+    }
+    co_return PostOutcome{.status = response->head().status,
+                          .error = why_refused(response->head(), url_)};
+}
+
+Task<PostOutcome> WebhookClient::post_test() {
+    const std::chrono::milliseconds within(
+        std::min(context_->options.answer_within_ms, kWebhookTestWithinMs));
+    const std::string id = fmt::format("{:016X}", context_->control->random.next());
+    http::Request request = request_for(
+        "test" + id, s3::events::test_body("", context_->metadata->date_now(), id, dialect_),
+        within);
+    auto response = co_await client_.open(std::move(request));
+    if (!response) co_return PostOutcome{.error = why_unanswered(response.error(), within)};
+    const std::string body = co_await read_answer_body(&*response, &context_->control->clock);
+    co_return PostOutcome{.status = response->head().status,
+                          .error = why_refused(response->head(), url_),
+                          .body = excerpt_of(body)};
+}
+
+http::Request WebhookClient::request_for(std::string_view id_end, std::string body,
+                                         std::chrono::milliseconds within) const {
+    const std::string id = fmt::format("{}_{}", id_start_, id_end);
+    const std::uint64_t seconds = context_->metadata->clocks_now() / 1000;
+    http::Request request;
+    request.method = "POST";
+    request.url = url_;
+    request.headers = {{"Content-Type", "application/json"},
+                       {"webhook-id", id},
+                       {"webhook-timestamp", std::to_string(seconds)}};
+    if (!signing_key_.empty()) {
+        request.headers.emplace_back("webhook-signature",
+                                     webhook_signature(signing_key_, id, seconds, body));
+    }
+    if (!authorization_.empty()) request.headers.emplace_back("Authorization", authorization_);
+    request.body = std::move(body);
+    request.is_idempotent = true;
+    request.deadline = context_->control->clock.now() + within;
+    request.step_timeout = within;
+    return request;
+}
+
+// Whoever may test a webhook need not know its secrets, and error pages often quote the request.
+std::string WebhookClient::excerpt_of(std::string_view body) const {
+    static constexpr std::string_view kHidden = "...";
+    std::string shown;
+    for (std::string_view rest = body; !rest.empty() && shown.size() < kAnswerExcerptBytes;) {
+        const auto secret = std::ranges::find_if(secrets_, [rest](const std::string& one) {
+            return one.size() > kHidden.size() && rest.starts_with(one);
+        });
+        const bool is_secret = secret != secrets_.end();
+        shown += is_secret ? kHidden : rest.substr(0, 1);
+        rest.remove_prefix(is_secret ? secret->size() : 1);
+    }
+    return base::as_valid_utf8(base::trim_whitespace(shown));
+}
+
+}  // namespace hamster::feed

@@ -1,0 +1,47 @@
+#include "jobs/resume_point.h"
+
+#include <utility>
+
+#include "base/file_checksum.h"
+#include "base/log.h"
+
+namespace hamster::jobs {
+
+namespace {
+
+constexpr char kBookmarkVersion = 1;
+constexpr std::size_t kMaxBookmarkBytes = 4096;
+
+}  // namespace
+
+runtime::Task<std::uint64_t> ResumePoint::open(std::string goal) {
+    std::string head(1, kBookmarkVersion);
+    base::put_be64(head, base::xxh3_64(base::as_bytes(goal)));
+    if (head == head_) co_return place_;
+    head_ = std::move(head);
+    const auto read = co_await runtime::read_file(&world_->disk, path_, kMaxBookmarkBytes);
+    const std::string found = base::verify_and_strip_checksum(read.value_or("")).value_or("");
+    const bool fits = found.starts_with(head_) && found.size() >= head_.size() + sizeof(place_);
+    saved_place_ = place_ = fits ? base::get_be64(found.data() + head_.size()) : 0;
+    saved_at_ = world_->clock.now();
+    co_return place_;
+}
+
+runtime::Task<void> ResumePoint::save() {
+    if (place_ == saved_place_ || world_->clock.now() - saved_at_ < kSaveEvery) co_return;
+    saved_at_ = world_->clock.now();
+    saved_place_ = place_;
+    may_exist_ = true;
+    std::string content = head_;
+    base::put_be64(content, place_);
+    const auto saved =
+        co_await runtime::write_file(&world_->disk, path_, base::with_checksum(content));
+    if (!saved) LOG_DEBUG("jobs", "{}: {}", path_, saved.error().context);
+}
+
+runtime::Task<void> ResumePoint::remove() {
+    head_.clear();
+    if (std::exchange(may_exist_, false)) (void)co_await world_->disk.remove(path_);
+}
+
+}  // namespace hamster::jobs

@@ -1,0 +1,46 @@
+// The adapter through which raft::Driver, which does the I/O of the Raft core, calls into a replica
+// of the metadata. It implements the driver's transport and state machine interfaces, and passes
+// each call on to the responsible part. It also adds the leader's lock time (schema/lock_clock.h)
+// to outgoing appends. Runs on the control loop (the node's Raft thread).
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "meta/replica/replica.h"
+#include "meta/replica/snapshot_receiver.h"
+
+namespace hamster::meta {
+
+class DriverAdapter final : public raft::Transport, public raft::StateMachine {
+  public:
+    struct Parts {
+        const ReplicaClock* clock;
+        SnapshotSender* sender;
+        Applier* applier;
+        SnapshotReceiver* receiver;
+    };
+    // `wire`: null if there are no other nodes.
+    DriverAdapter(PeerTransport* wire, Parts parts) : wire_(wire), parts_(parts) {}
+
+    void send(proto::RaftMessage message) override {
+        if (message.has_append()) message.set_steady_ms(parts_.clock->steady_now());
+        if (wire_ != nullptr) wire_->send(std::move(message));
+    }
+    void send_snapshot(const base::NodeId& to) override { parts_.sender->send_to_follower(to); }
+    [[nodiscard]] bool reaches(const base::NodeId& node) const override {
+        return wire_ != nullptr && wire_->is_up(node);
+    }
+
+    Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
+                              const std::vector<bool>& wanted) override {
+        return parts_.applier->apply(entries, wanted);
+    }
+    runtime::Task<Result<void>> install() override { return parts_.receiver->install(); }
+
+  private:
+    PeerTransport* wire_;
+    Parts parts_;
+};
+
+}  // namespace hamster::meta

@@ -1,0 +1,71 @@
+#include "meta/transfer/freshness.h"
+
+#include <algorithm>
+
+#include "meta/schema/keyspace.h"
+
+namespace hamster::meta {
+
+namespace {
+
+bool is_of_same_sender(const proto::Version& here, const std::string& as_of) {
+    constexpr std::size_t kSenderBytes = 16;
+    return !as_of.empty() && here.as_of().starts_with(as_of.substr(0, kSenderBytes));
+}
+
+// The dates of two clusters are never compared.
+proto::ChangeDates dates_reported(const proto::Version& here, const proto::Foreign& foreign) {
+    return is_of_same_sender(here, foreign.as_of()) ? here.followed() : proto::ChangeDates();
+}
+
+}  // namespace
+
+bool is_of_other_timeline(const proto::Version& here, const proto::Foreign& foreign) {
+    return foreign.timeline() != 0 && foreign.timeline() != here.sender_timeline();
+}
+
+bool is_outdated(const proto::Version& here, const proto::Foreign& foreign) {
+    return is_of_same_sender(here, foreign.as_of()) && foreign.as_of() < here.as_of() &&
+           !is_of_other_timeline(here, foreign);
+}
+
+bool has_recovered_since(const proto::Version& here, const proto::Foreign& foreign) {
+    const std::string_view told = here.as_of();
+    if (is_of_same_sender(here, foreign.as_of()) && foreign.as_of() < told)
+        return is_of_other_timeline(here, foreign);
+    return told.size() == 32 && foreign.recovered_ms() > uuid_ms(told.substr(16));
+}
+
+Freshness freshness_of(const proto::Version& here, const proto::Foreign& foreign) {
+    // A sender that used to report change dates and now reports none was downgraded.
+    const proto::ChangeDates told = dates_reported(here, foreign);
+    const proto::ChangeDates& has = foreign.changed();
+    // Changes below level 13 have no date. A recovery may have lost one.
+    const bool doubts_undated = foreign.recovered_ms() > foreign.modified_ms();
+    const auto is_current = [&](std::uint64_t has_ms, std::uint64_t told_ms) {
+        // What was changed after the last recovery is the newest, whatever its stamp is.
+        if (foreign.timeline() != 0 && has_ms > foreign.timeline()) return true;
+        return has_ms >= told_ms && (has_ms != 0 || !doubts_undated);
+    };
+    return {.has_tags = is_current(has.tags_ms(), told.tags_ms()),
+            .has_hold = is_current(has.hold_ms(), told.hold_ms()),
+            .has_retention = is_current(has.shortened_ms(), told.retention_ms())};
+}
+
+void record_sender_state(const proto::Foreign& foreign, const proto::Retention& retention,
+                         proto::Version* here) {
+    proto::ChangeDates told = dates_reported(*here, foreign);
+    const proto::ChangeDates& has = foreign.changed();
+    told.set_tags_ms(std::max(told.tags_ms(), has.tags_ms()));
+    told.set_hold_ms(std::max(told.hold_ms(), has.hold_ms()));
+    // A shorter retention may be waiting for consent, and must still count as up to date then.
+    if (retention.until_ms() >= here->retention().until_ms()) {
+        told.set_retention_ms(std::max(told.retention_ms(), has.retention_ms()));
+    }
+    here->set_as_of(foreign.as_of());
+    here->set_sender_timeline(foreign.timeline());
+    here->clear_followed();
+    if (told.ByteSizeLong() > 0) *here->mutable_followed() = told;
+}
+
+}  // namespace hamster::meta

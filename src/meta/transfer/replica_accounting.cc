@@ -1,0 +1,75 @@
+#include "meta/transfer/replica_accounting.h"
+
+#include <algorithm>
+#include <string>
+
+#include "meta/schema/level.h"
+#include "meta/schema/receipts.h"
+#include "meta/schema/site_settings.h"
+#include "meta/transfer/site.h"
+
+namespace hamster::meta {
+
+namespace {
+
+Result<void> note_alteration(Txn& txn, const std::string& bucket_id) {
+    // Below that format level, an unreadable row must not refuse the command: replicas that run an
+    // older release read no row here, and would apply it.
+    const auto level = load_level(txn);
+    if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
+    if (level.value_or(kFirstLevel) < kAccountsForReplicasFrom) return {};
+    TRY_ASSIGN(const proto::Site site, load_site(txn));
+    if (!is_second_site(site)) return {};
+    TRY_ASSIGN(const auto mark,
+               txn.load<proto::FollowedMark>(following_row(SiteSettingsRow::kMark, bucket_id)));
+    if (!mark) return {};
+    TRY_ASSIGN(proto::SiteNews news, load_site_news(txn));
+    auto& all = *news.mutable_alterations();
+    proto::Alteration latest;
+    latest.set_bucket(mark->origin().empty() ? bucket_id : mark->origin());
+    latest.set_at_ms(std::max(txn.stamp_ms(), all.empty() ? 0 : all.rbegin()->at_ms() + 1));
+    const auto earlier = std::ranges::find(all, latest.bucket(), &proto::Alteration::bucket);
+    if (earlier != all.end()) all.erase(earlier);
+    if (all.size() >= kMaxAlterations) all.erase(all.begin());
+    *all.Add() = latest;
+    txn.put(site_news_row(), news);
+    return {};
+}
+
+Result<void> count_receipt(Txn& txn, const auto& arrival) {
+    const std::uint32_t mark = arrival.foreign().link_mark();
+    if (mark == 0 || mark > kMaxLinkMark) return {};
+    const BucketId bucket = BucketId::from_bytes(arrival.bucket_id()).value_or(BucketId{});
+    TRY_ASSIGN(auto counters, load_counters(txn, bucket));
+    if (!counters) return {};
+    auto& all = *counters->mutable_receipts();
+    const auto found = std::ranges::find(all, mark, &proto::Receipts::mark);
+    proto::Receipts& receipts = found == all.end() ? *all.Add() : *found;
+    receipts.set_mark(mark);
+    receipts.set_count(receipts.count() + 1);
+    return put_counters(txn, bucket, *counters);
+}
+
+}  // namespace
+
+Result<void> update_replica_accounting(Txn& txn, const proto::Command& command) {
+    switch (command.body_case()) {
+        case proto::Command::kPutObject:
+            return count_receipt(txn, command.put_object());
+        case proto::Command::kCompleteUpload:
+            return count_receipt(txn, command.complete_upload());
+        case proto::Command::kFollowForeign:
+            return count_receipt(txn, command.follow_foreign());
+        // A first site causes none of these three.
+        case proto::Command::kDeleteObject:
+            return note_alteration(txn, command.delete_object().bucket_id());
+        case proto::Command::kPutLegalHold:
+            return note_alteration(txn, command.put_legal_hold().bucket_id());
+        case proto::Command::kAcceptLoss:
+            return note_alteration(txn, command.accept_loss().bucket_id());
+        default:
+            return {};
+    }
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,26 @@
+// Applies the commands that replicate settings and identities from the first site, which takes
+// writes, to the second, its read-only replica. The first site sends them as a "description", a set
+// of items with digests. The second stores it, and a background job then makes the local changes.
+// At both sites a revision number counts the changes of settings and identities. Private to apply,
+// the Raft state machine. Format: docs/formats/description.md.
+#pragma once
+
+#include <string_view>
+
+#include "meta/apply/handlers.h"
+
+namespace hamster::meta {
+
+CommandResult apply_received_description(Txn& txn, const proto::HearDescription& command);
+CommandResult apply_note_following(Txn& txn, const proto::NoteFollowing& command);
+
+// Called before each command, to advance the revision if necessary. Refuses a command that was
+// planned at another revision (`follows_at`) than the present one.
+CommandResult count_revision(Txn& txn, const proto::Command& command);
+// Called when the format level rises: a second site then accepts what it could not store before.
+Result<void> count_new_level(Txn& txn);
+
+// Whether this is a second site, and the bucket or identity `id` is replicated from the first.
+Result<bool> is_followed(const Txn& txn, std::string_view id);
+
+}  // namespace hamster::meta

@@ -1,0 +1,64 @@
+// Applies the declarations in Options::declared when a node starts. A declaration lists the
+// buckets, users, keys and policies that the store should have, as a file for `hamster apply` does.
+//
+// The file node.applied records what this node has applied. A declaration that is unchanged since
+// an earlier start is not applied again, so a restart does not undo what an operator changed in the
+// meantime. Runs on the control loop.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "jobs/runner.h"
+#include "node/declared.h"
+#include "node/node.h"
+
+namespace hamster::node {
+
+class DeclarationApplier {
+  public:
+    // Both outlive it.
+    DeclarationApplier(admin::Backend* node, const Options* options)
+        : node_(node), options_(options) {}
+
+    // Call before the Raft log gets its first entry. The node stays in its "first start", even
+    // across crashes, until all declarations have been applied.
+    runtime::Task<Result<void>> open(runtime::Disk* disk, bool has_no_log);
+    // Fails if the store of a single-node cluster refuses a declaration. A member of a larger
+    // cluster starts anyway, because the others need its vote and its shards, and retries in the
+    // background.
+    runtime::Task<Result<void>> start(jobs::Group* group);
+    // With Options::must_encrypt, waits until all new objects are encrypted. Call after start().
+    // Returns kClosed if the node is stopped meanwhile.
+    runtime::Task<Result<void>> wait_for_encryption();
+    // Why the node must not report itself ready yet. Empty if it may.
+    [[nodiscard]] const std::string& why_not_ready() const { return why_not_ready_; }
+
+  private:
+    jobs::Step try_again();
+    runtime::Task<Result<void>> apply_all();
+    runtime::Task<Result<void>> apply(const Declared* one);
+    runtime::Task<Result<void>> apply_new(transfer::Declaration wanted, const Declared* one,
+                                          meta::View view);
+    runtime::Task<Result<void>> note_keys(const transfer::Declaration* wanted);
+    runtime::Task<Result<void>> announce(const transfer::Declaration* wanted, std::string source,
+                                         bool is_new);
+    runtime::Task<Result<void>> note(std::string lines, bool is_last = false);
+    [[nodiscard]] std::string present_marks() const;
+    runtime::Task<Result<void>> change(const transfer::Declaration* wanted, std::string source,
+                                       bool lists_others);
+    runtime::Task<Result<void>> revisit(const transfer::Declaration* wanted, std::string source);
+    [[nodiscard]] bool is_level_low() const;
+    [[nodiscard]] bool is_early() const;
+
+    admin::Backend* node_;
+    const Options* options_;
+    bool is_first_start_ = false;
+    std::size_t done_ = 0;
+    std::string marks_;  // the lines of node.applied
+    std::string why_not_ready_;
+    std::optional<runtime::Time> answered_at_;  // when the cluster first responded
+};
+
+}  // namespace hamster::node

@@ -1,0 +1,28 @@
+// Locates second histories (diverged copies of the metadata, see histories.h) in the set-aside-N
+// folders of a disk. A history that needs no more attention is "settled": it gets a marker file,
+// and later searches skip it. Runs on the control loop.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "meta/recovery/history_reader.h"
+
+namespace hamster::node {
+
+// In the folder of a history that has nothing of its own, was restored, or was discarded.
+inline constexpr std::string_view kSettledFile = "settled";
+
+struct HistoryLocation {
+    meta::HistoryFiles files;
+    std::string secrets;  // the folder of its cluster secret with a slash, or empty for the top
+};
+
+// Returns the unsettled histories below `meta/`, which a member set aside when it rejoined.
+runtime::Task<Result<std::vector<HistoryLocation>>> histories_of_member(runtime::Disk* disk);
+// Returns the unsettled histories that were set aside when this disk came back into use.
+runtime::Task<Result<std::vector<HistoryLocation>>> histories_of_disk(runtime::Disk* disk);
+
+runtime::Task<Result<void>> mark_settled(runtime::Disk* disk, std::string dir);
+
+}  // namespace hamster::node

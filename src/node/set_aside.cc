@@ -1,0 +1,142 @@
+#include "node/set_aside.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/advice.h"
+#include "base/log.h"
+#include "cluster/membership/epoch.h"
+#include "meta/recovery/sole_voter.h"
+#include "node/history/locations.h"
+#include "node/saved_flags.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kAside = "set-aside-";
+
+bool has_name(const std::vector<std::string>& names, std::string_view name) {
+    return std::ranges::find(names, name) != names.end();
+}
+
+Task<Result<std::vector<std::string>>> list_or_none(runtime::Disk* disk, std::string dir) {
+    auto names = co_await disk->list(std::move(dir));
+    if (!names && names.error().code == Code::kNotFound) co_return std::vector<std::string>{};
+    co_return names;
+}
+
+// Into a folder inside meta/, which may be a disk of its own.
+Task<Result<void>> move_aside(runtime::Disk* disk) {
+    const std::string meta(kMetaDir);
+    CO_TRY(co_await disk->make_dir(meta));
+    CO_TRY_ASSIGN(std::vector<std::string> names, co_await disk->list(meta));
+    CO_TRY_ASSIGN(const std::vector<std::string> top, co_await disk->list(""));
+    std::string aside;
+    std::string checkpoints;
+    for (int n = 1;; ++n) {
+        aside = fmt::format("{}{}", kAside, n);
+        checkpoints = fmt::format("{}.{}", kCheckpointsDir, aside);
+        // An interrupted move is finished in its folder: a log is of no use apart from its store.
+        CO_TRY_ASSIGN(auto there, co_await list_or_none(disk, fmt::format("{}/{}", meta, aside)));
+        const auto is_in_the_way = [&names](const std::string& name) {
+            return name == kSettledFile || has_name(names, name);
+        };
+        if (!has_name(top, checkpoints) && std::ranges::none_of(there, is_in_the_way)) break;
+    }
+    std::erase_if(names, [](const std::string& name) {
+        return name.starts_with(kAside) || name == "lost+found";
+    });
+    if (!names.empty()) {
+        const std::string folder = meta + "/" + aside;
+        auto done = co_await disk->make_dir(folder);
+        for (std::size_t i = 0; done && i < names.size(); ++i) {
+            done = co_await disk->rename(meta + "/" + names[i], folder + "/" + names[i]);
+        }
+        if (done) done = co_await disk->sync_dir(folder);
+        CO_TRY(done);
+        LOG_WARN("node", "the metadata that this node had is kept in {}/", folder);
+    }
+    CO_TRY(co_await disk->sync_dir(meta));
+    if (!has_name(top, kCheckpointsDir)) co_return Result<void>{};
+    auto moved = co_await disk->rename(std::string(kCheckpointsDir), checkpoints);
+    co_return moved;
+}
+
+void forget_floor(proto::Epoch* epoch) {
+    epoch->clear_floor_index();
+    epoch->clear_floor_term();
+}
+
+// A node that has joined and never run has no metadata either.
+Task<Result<bool>> has_lost_metadata(runtime::Disk* disk, bool is_newcomer) {
+    CO_TRY_ASSIGN(auto names, co_await list_or_none(disk, std::string(kMetaDir)));
+    if (has_name(names, kNeverRunFile)) {
+        auto removed = co_await disk->remove(fmt::format("{}/{}", kMetaDir, kNeverRunFile));
+        if (removed) removed = co_await disk->sync_dir(std::string(kMetaDir));
+        CO_TRY(removed);
+        co_return false;
+    }
+    CO_TRY_ASSIGN(auto has, co_await has_metadata(disk));
+    if (has || !is_newcomer) co_return !has;
+    CO_TRY_ASSIGN(auto top, co_await disk->list(""));
+    co_return has_name(top, kSavedFlagsFile);
+}
+
+}  // namespace
+
+Task<Result<bool>> has_metadata(runtime::Disk* disk) {
+    CO_TRY_ASSIGN(auto names, co_await list_or_none(disk, std::string(kMetaDir)));
+    co_return std::ranges::any_of(names, [](const std::string& name) {
+        return name == "log" || name == "vote" || name.starts_with("store");
+    });
+}
+
+Task<Result<proto::Epoch>> set_metadata_aside(runtime::Disk* disk, Identity* identity,
+                                              proto::Epoch epoch) {
+    forget_floor(&epoch);
+    // The format is raised first, because a release that knows no epochs would let the node vote.
+    Identity next = *identity;
+    next.format = std::max(next.format, meta::kRecordsRecoveriesFrom);
+    auto done = co_await write_format_file(disk, next);
+    epoch.set_state(proto::Epoch::TO_SET_ASIDE);
+    if (done) done = co_await cluster::store_epoch(disk, epoch);
+    if (done) done = co_await move_aside(disk);
+    next.is_newcomer = true;  // a founder without metadata would take itself for the only voter
+    if (done) done = co_await write_format_file(disk, next);
+    epoch.set_state(proto::Epoch::RETURNING);
+    if (done) done = co_await cluster::store_epoch(disk, epoch);
+    if (!done) co_return fail(std::move(done).error(), "setting the old metadata aside");
+    *identity = next;
+    co_return epoch;
+}
+
+Task<Result<proto::Epoch>> prepare_epoch(runtime::Disk* disk, Identity* identity, bool has_others) {
+    CO_TRY_ASSIGN(proto::Epoch epoch, co_await cluster::load_epoch(disk));
+    if (epoch.state() == proto::Epoch::RETURNING) co_return epoch;
+    if (epoch.state() == proto::Epoch::TAKING_PART) {
+        CO_TRY_ASSIGN(auto verdict,
+                      co_await meta::read_recovery_decision(disk, std::string(kMetaDir)));
+        CO_TRY_ASSIGN(auto is_lost, co_await has_lost_metadata(disk, identity->is_newcomer));
+        if (verdict) forget_floor(&epoch);
+        if (verdict || !is_lost) co_return epoch;
+        if (!has_others) {
+            co_return base::fail_with_advice(Code::kCorrupt, Reason::kMetadataDamaged,
+                                             "there is no metadata in meta/: it is missing from "
+                                             "the data directory. Nothing has been changed");
+        }
+        LOG_ERROR("node",
+                  "this node has lost its metadata: it keeps its shards, and waits for the "
+                  "metadata of the others");
+    }
+    auto returning = co_await set_metadata_aside(disk, identity, std::move(epoch));
+    co_return returning;
+}
+
+}  // namespace hamster::node

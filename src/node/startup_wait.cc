@@ -1,0 +1,69 @@
+#include "node/startup_wait.h"
+
+#include <boost/json/serialize.hpp>
+#include <utility>
+
+#include "admin/control_socket.h"
+#include "base/log.h"
+
+namespace hamster::node {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kSaysNewsAfter = std::chrono::seconds(2);
+constexpr runtime::Micros kSaysAgainAfter = std::chrono::seconds(60);
+
+}  // namespace
+
+Task<Result<void>> StartupWait::pause(std::string why, runtime::Micros time, Reason reason) {
+    if (!why.empty()) say(std::move(why), reason);
+    const runtime::Stop never;
+    const runtime::Stop* const stop = options_->stop != nullptr ? options_->stop : &never;
+    const bool goes_on = co_await stop->sleep(&control_->clock, time);
+    if (!goes_on) co_return fail(Code::kClosed, "stopped while it waited for its peers");
+    co_return Result<void>{};
+}
+
+void StartupWait::say(std::string why, Reason reason) {
+    if (why != why_ && options_->on_waiting) options_->on_waiting(why, reason);
+    why_ = std::move(why);
+    const runtime::Micros silent = control_->clock.now() - said_at_;
+    if (silent >= kSaysAgainAfter) {
+        LOG_WARN("node", "{}", why_);
+    } else if (why_ != said_ && (said_.empty() || silent >= kSaysNewsAfter)) {
+        LOG_INFO("node", "{}", why_);
+    } else {
+        return;
+    }
+    said_ = why_;
+    said_at_ = control_->clock.now();
+}
+
+Task<admin::HttpResponse> StartupWait::handle(admin::HttpRequest request) {
+    admin::HttpResponse answer;
+    if (request.path.starts_with("/v1/")) {
+        answer.status = 503;
+        answer.content_type = "application/json";
+        answer.body = boost::json::serialize(
+            admin::to_json(admin::Failure{"unavailable", "the node is starting: " + why_}));
+        co_return answer;
+    }
+    const bool asks_for_life = request.path == "/healthz";
+    answer.status = asks_for_life ? 200 : 503;
+    answer.body = asks_for_life ? "ok\n" : "starting: " + why_ + "\n";
+    co_return answer;
+}
+
+Result<std::unique_ptr<runtime::Listener>> listen_for_admin(runtime::World* control,
+                                                            const std::string& address) {
+    constexpr std::string_view kWhere = "the admin address (-admin) cannot be used";
+    auto free = control->network.check_free(address);
+    if (!free) return fail(std::move(free).error(), kWhere);
+    auto listener = control->network.listen(address, nullptr);
+    if (!listener) return fail(std::move(listener).error(), kWhere);
+    return listener;
+}
+
+}  // namespace hamster::node

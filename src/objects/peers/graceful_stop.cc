@@ -1,0 +1,66 @@
+#include "objects/peers/graceful_stop.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/log.h"
+#include "objects/peers/exchange.h"
+
+namespace hamster::objects {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kAskAgainAfter = std::chrono::milliseconds(25);
+// A node that is frozen, and writes nothing here, holds up the stop no longer than this.
+constexpr runtime::Micros kFirstWordWithin = std::chrono::seconds(2);
+
+}  // namespace
+
+Task<bool> GracefulStop::run(runtime::Micros limit) {
+    if (!node_->is_shared()) co_return true;
+    health_->note_own_stop();
+    const runtime::Time begun = node_->now();
+    const std::vector<base::NodeId> nodes = node_->options.remote->others();
+    for (bool has_logged = false;;) {
+        for (const base::NodeId& node : nodes) {
+            if (std::exchange(others_[node].is_asked, true)) continue;
+            runtime::spawn(node_->control->executor, node_->background(), "departure", ask(node));
+        }
+        co_await node_->control->clock.sleep(kAskAgainAfter);
+        const runtime::Micros waited = node_->now() - begun;
+        const auto busy = std::ranges::find_if(
+            nodes, [this, waited](const base::NodeId& node) { return waits_for(node, waited); });
+        if (busy == nodes.end()) co_return true;
+        if (waited >= limit) {
+            LOG_WARN("objects", "the time to stop is over, though requests on node {} still run",
+                     busy->hex());
+            co_return false;
+        }
+        if (waited > kFirstWordWithin && !std::exchange(has_logged, true)) {
+            LOG_INFO("objects", "the stop waits for requests on node {}", busy->hex());
+        }
+    }
+}
+
+Task<void> GracefulStop::ask(base::NodeId node) {
+    auto answer =
+        co_await node_->options.remote->call(node, RemoteMethod::kKeep, encode_stopping());
+    const ProbeReply intake =
+        answer ? decode_probe_reply(*answer).value_or(ProbeReply{}) : ProbeReply{};
+    Other& other = others_[node];
+    other = {.word = Other::Word::kNone};
+    if (!intake.needs_asker.has_value()) co_return;
+    other.word = *intake.needs_asker ? Other::Word::kNeedsIt : Other::Word::kLetsGo;
+}
+
+bool GracefulStop::waits_for(const base::NodeId& node, runtime::Micros waited) const {
+    const Other::Word word = others_.at(node).word;
+    if (word == Other::Word::kLetsGo || !node_->is_up(node)) return false;
+    return word == Other::Word::kNeedsIt || server_->is_written_by(node) ||
+           (word == Other::Word::kAwaited && waited < kFirstWordWithin);
+}
+
+}  // namespace hamster::objects

@@ -1,0 +1,249 @@
+// The part of `Driver` that applies committed entries and completes the waiting proposals and
+// reads.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "raft/driver/driver.h"
+
+namespace hamster::raft {
+
+using proto::Entry;
+using runtime::Task;
+
+namespace {
+
+constexpr std::uint64_t kHeardLately = 20;  // ticks
+// A long entry waits one step for its commit to be sent, and before that a few for followers.
+constexpr runtime::Micros kTellStep{1'000};
+constexpr int kMostTellSteps = 5;
+
+const Error kNoLeader{Code::kUnavailable, "this node does not lead the metadata"};
+
+// What people are told of such a read.
+struct Unconfirmed {
+    NodeId asked;                   // who was to confirm it; zero: nobody was known to lead
+    bool is_late = false;           // it got no answer in time, else a refusal
+    std::optional<LogIndex> index;  // it was confirmed up to here
+    LogIndex applied;
+    bool is_full = false;  // a write of this node waits for space
+    bool is_hung = false;  // one has been with the disk for an election's time
+};
+
+std::string reason_for(const Unconfirmed& read, const Driver& driver, const NodeId& self) {
+    const Core& core = driver.core();
+    // Such a node applies nothing, and after an election it cannot even ask.
+    const bool is_late = core.is_disk_stalled() && core.role() != Role::kLeader;
+    if (is_late && read.is_full) return "the disk of this node is full";
+    if (is_late && read.is_hung) return "the disk of this node hangs";
+    // Writes are also late when they are held back for apply: Driver::is_log_far_ahead().
+    if (read.index || (is_late && !read.asked.is_zero() && read.applied < core.commit())) {
+        return fmt::format("this node is behind, it has applied entry {} of {}", read.applied.value,
+                           read.index.value_or(core.commit()).value);
+    }
+    if (read.asked.is_zero()) return driver.why_no_leader().context;
+    if (read.asked == self) {
+        return read.is_late ? "this node leads, but most voters do not answer it"
+                            : "this node stopped leading: another one leads, or most voters do not "
+                              "answer it";
+    }
+    return fmt::format("the leader, node {}, {}", read.asked.hex(),
+                       read.is_late ? "did not answer" : "does not lead any more");
+}
+
+// Applying may pause only on a leader, and only before a command of its own term, when all entries
+// of earlier terms are applied. The only voter reads without a barrier (is_alone()), so no other
+// node may learn of a commit that it has not applied.
+bool may_pause_before(const Entry& entry, const Core& core) {
+    const Members& members = core.members();
+    return core.role() == Role::kLeader && entry.term() == core.term().value &&
+           entry.kind() == Entry::COMMAND && !core.has_pending_membership() &&
+           (members.voters.size() > 1 || members.learners.empty());
+}
+
+// Whether the commit index must be sent before this entry is applied. No message leaves while an
+// entry is applied. So followers would begin a large entry only after the leader has finished it,
+// and writes that need them would wait twice.
+bool is_to_be_told(const Entry& entry, LogIndex told, const Core& core,
+                   const DriverOptions& options) {
+    return entry.payload().size() >= options.long_entry_bytes && entry.index() > told.value &&
+           core.role() == Role::kLeader && core.members().voters.size() > 1;
+}
+
+}  // namespace
+
+void Driver::apply_committed() {
+    bool pauses = false;
+    while (!pauses && !failed_ && !eligibility_.is_distrusted() &&
+           !eligibility_.is_apply_waiting() && applied_ < core_->can_apply()) {
+        if (is_to_be_told(cache_.at({applied_.value + 1}), told_, *core_, options_)) {
+            if (!std::exchange(is_telling_, true)) {
+                runtime::spawn(world_->executor, gate_, "raft commit",
+                               broadcast_commit(core_->commit()));
+            }
+            break;
+        }
+        std::vector<Entry> entries;
+        std::vector<bool> wanted;
+        std::uint64_t bytes = 0;
+        while (applied_.value + entries.size() < core_->can_apply().value &&
+               bytes < options_.message_bytes) {
+            const LogIndex at{applied_.value + entries.size() + 1};
+            const Entry& entry = cache_.at(at);
+            if (is_to_be_told(entry, told_, *core_, options_)) break;
+            pauses = entries.size() >= kEntriesPerTurn && may_pause_before(entry, *core_);
+            if (pauses) break;
+            wanted.push_back(proposals_.is_awaited(entry));
+            entries.push_back(entry);
+            bytes += cost_of(entry);
+        }
+        auto done = machine_->apply(entries, wanted);
+        if (!done && eligibility_.is_distrusted()) return;
+        const bool is_full = !done && done.error().code == Code::kNoSpace;
+        eligibility_.set_store_full(core_.get(), is_full);
+        if (is_full) proposals_.give_up({Code::kUnknownOutcome, done.error().context});
+        if (is_full || (!done && done.error().code == Code::kConflict)) {  // again, within a tick
+            pauses = false;
+            break;
+        }
+        if (!done) {
+            give_up(done.error());
+            return;
+        }
+        HAMSTER_ASSERT(*done <= entries.size(), *done, entries.size());
+        if (*done < entries.size()) eligibility_.note_apply_waits();
+        if (*done == 0) break;
+        entries.resize(*done);
+        applied_ = LogIndex{entries.back().index()};
+        proposals_.answer(entries);
+        cache_.trim(applied_);
+    }
+    if (applied_ >= core_->can_apply())
+        eligibility_.set_store_full(core_.get(), false);  // a snapshot
+    if (pauses) next_pump_.ask();
+    reads_.answer(applied_);
+}
+
+void Driver::resume_apply() {
+    eligibility_.note_apply_resumes(core_.get());
+    pump();
+    if (!writes_.empty()) write_queued_.notify_all();
+}
+
+// A follower takes note of a commit only as far as it is known to have the entries. Those to whom
+// they are on their way get a moment.
+Task<void> Driver::broadcast_commit(LogIndex index) {
+    co_await runtime::yield();  // pump() ends first
+    const auto gets_it_now = [index](const auto& follower) {
+        const Progress& peer = follower.second;
+        return peer.match < index && peer.next > index && peer.ticks_since_heard <= kHeardLately;
+    };
+    for (int i = 0; i < kMostTellSteps; ++i) {
+        if (std::ranges::none_of(core_->progress(), gets_it_now)) break;
+        co_await world_->clock.sleep(kTellStep);
+    }
+    core_->broadcast_commit();
+    pump();
+    co_await world_->clock.sleep(kTellStep);
+    told_ = index;
+    is_telling_ = false;
+    pump();
+}
+
+Task<Result<void>> Driver::wait_for_followers(std::uint64_t bytes) {
+    if (stopping_ || failed_) co_return std::unexpected(kNoLeader);
+    co_return co_await writers_.wait_for_turn(bytes);
+}
+
+Task<Result<Tail>> Driver::propose(std::string command) {
+    if (stopping_ || failed_ || eligibility_.is_distrusted() ||
+        proposals_.size() >= options_.max_waiting) {
+        co_return std::unexpected(kNoLeader);
+    }
+    if (eligibility_.is_store_full()) {
+        const bool may_another_lead = core_->members().voters.size() > 1;
+        co_return fail(may_another_lead ? Code::kUnavailable : Code::kNoSpace,
+                       "the disk of the metadata store is full");
+    }
+    const auto at = core_->propose(Entry::COMMAND, std::move(command));
+    if (!at) co_return std::unexpected(kNoLeader);
+    co_return co_await wait_for(*at);
+}
+
+Task<Result<Tail>> Driver::wait_for(Position at) {
+    Proposals::Waiter mine;
+    mine.term = at.term;
+    proposals_.add(at.index, &mine);
+    led_term_ = at.term;
+    next_pump_.ask();  // proposals come in bursts, and share their messages
+    co_await mine.done.wait();
+    CO_TRY(*mine.outcome);
+    co_return Tail{at.index, at.term, 0};
+}
+
+Task<Result<void>> Driver::change_members(Members next) {
+    if (stopping_ || failed_ || eligibility_.is_distrusted()) co_return std::unexpected(kNoLeader);
+    // The caller has judged by the state. That of a new leader may not know all members yet.
+    if (core_->has_committed_in_term() && core_->log().term_at(applied_) != core_->term()) {
+        co_return fail(Code::kConflict, "the new leader has not applied all entries yet");
+    }
+    auto at = core_->propose_membership(next);
+    CO_TRY(at);
+    CO_TRY(co_await wait_for(*at));
+    co_return Result<void>{};
+}
+
+Result<void> Driver::transfer(const NodeId& to) {
+    if (stopping_ || failed_) return std::unexpected(kNoLeader);
+    TRY(core_->transfer(to));
+    pump();
+    return {};
+}
+
+NodeId Driver::hand_over(const std::set<NodeId>& unfit) {
+    const auto& peers = core_->progress();
+    auto at = peers.upper_bound(last_transferee_);
+    for (std::size_t i = 0; i < peers.size(); ++i, ++at) {
+        if (at == peers.end()) at = peers.begin();
+        const NodeId id = at->first;
+        const Progress& peer = at->second;
+        const bool is_fit = core_->members().is_voter(id) && !unfit.contains(id) &&
+                            peer.state == Progress::State::kReplicate &&
+                            peer.ticks_since_heard <= kHeardLately;
+        if (!is_fit) continue;
+        if (!transfer(id)) return NodeId{};
+        last_transferee_ = id;
+        return id;
+    }
+    return NodeId{};
+}
+
+Task<Result<void>> Driver::read_barrier(std::function<void()> before_asking) {
+    if (stopping_) co_return fail(Code::kUnavailable, "the node stops");
+    if (failed_) co_return fail(Code::kUnavailable, "the node failed: " + failed_->context);
+    if (reads_.size() >= options_.max_waiting) {
+        co_return fail(Code::kUnavailable, "too many reads of the metadata wait already");
+    }
+    ReadBarriers::Waiter mine;
+    mine.before_asking = std::move(before_asking);
+    reads_.add(&mine);
+    pump();
+    if (!mine.outcome) co_await mine.done.wait();
+    if (*mine.outcome) co_return Result<void>{};
+    const Error& error = mine.outcome->error();
+    if (error != ReadBarriers::not_confirmed()) co_return *mine.outcome;
+    const bool is_hung = writing_ && world_->clock.now() - write_began_ >=
+                                         options_.core.election_ticks * options_.tick;
+    const Unconfirmed read{mine.asked,
+                           mine.ticks > read_timeout_ticks(options_.core),
+                           mine.index,
+                           applied_,
+                           eligibility_.is_disk_full(),
+                           is_hung};
+    const Reason reason = read.asked.is_zero() && !read.index ? why_no_leader().reason : Reason{};
+    co_return fail(error.code, reason,
+                   error.context + ": " + reason_for(read, *this, options_.core.self));
+}
+
+}  // namespace hamster::raft

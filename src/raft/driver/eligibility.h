@@ -1,0 +1,98 @@
+// Decides whether this node may campaign for Raft leadership, and passes that to the core. It may
+// not while its disk is full, while its state machine is marked as damaged ("distrusted"), while
+// applying entries is stuck, or while its disk is dying. The last three reasons lapse if the
+// cluster has been without a leader for four election timeouts, since this node may be the only one
+// that can win. The driver owns it. It does no I/O.
+#pragma once
+
+#include <optional>
+#include <utility>
+
+#include "raft/core.h"
+
+namespace hamster::raft {
+
+class Eligibility {
+  public:
+    explicit Eligibility(int election_ticks)
+        : most_ticks_leaderless_(kLeaderlessElections * election_ticks),
+          most_ticks_waiting_(kStuckElections * election_ticks) {}
+
+    // A write waits for space.
+    [[nodiscard]] bool is_disk_full() const { return is_disk_full_; }
+    // Apply has been waiting for space for long.
+    [[nodiscard]] bool is_store_full() const { return is_store_full_; }
+    [[nodiscard]] bool is_distrusted() const { return is_distrusted_; }
+    // The state machine waits for its disk.
+    [[nodiscard]] bool is_apply_waiting() const { return ticks_waiting_.has_value(); }
+    [[nodiscard]] bool applies_nothing() const {
+        return is_distrusted_ || is_store_full_ || is_apply_stuck();
+    }
+    // It leaves elections to the others for a while.
+    [[nodiscard]] bool holds_back() const { return is_degraded_ || applies_nothing(); }
+
+    // The core learns of these with the next tell().
+    void note_apply_waits() { ticks_waiting_ = 0; }
+    void tick_apply() {
+        if (ticks_waiting_ && !is_apply_stuck()) ++*ticks_waiting_;
+    }
+    void note_full_disk() { is_disk_full_ = true; }
+    void distrust() { is_distrusted_ = true; }
+    // Tells the core whether it may campaign.
+    void tell(Core* core) const {
+        const bool is_needed = ticks_leaderless_ > most_ticks_leaderless_;
+        core->set_may_campaign(!is_disk_full_ && (!holds_back() || is_needed));
+    }
+
+    // The following update the core at once.
+    void note_written(Core* core) {
+        if (std::exchange(is_disk_full_, false)) tell(core);
+    }
+    void note_apply_resumes(Core* core) {
+        const bool was_stuck = is_apply_stuck();
+        ticks_waiting_.reset();
+        if (was_stuck) tell(core);
+    }
+    void trust(Core* core) {
+        ticks_leaderless_ = 0;
+        if (std::exchange(is_distrusted_, false)) tell(core);
+    }
+    void set_degraded(Core* core, bool is_degraded) {
+        if (std::exchange(is_degraded_, is_degraded) == is_degraded) return;
+        if (!is_distrusted_) ticks_leaderless_ = 0;
+        tell(core);
+    }
+    void set_store_full(Core* core, bool is_full) {
+        if (std::exchange(is_store_full_, is_full) != is_full) tell(core);
+    }
+    // The leader is transferring leadership to this node. It knows of the dying disk, and has no
+    // better candidate.
+    void note_asked_to_lead(Core* core) {
+        if (!is_degraded_ || is_distrusted_) return;
+        ticks_leaderless_ = most_ticks_leaderless_ + 1;
+        tell(core);
+    }
+    // A tick has passed in which this node held back.
+    void tick(Core* core) {
+        ticks_leaderless_ = core->leader().is_zero() ? ticks_leaderless_ + 1 : 0;
+        tell(core);
+    }
+
+  private:
+    static constexpr int kLeaderlessElections =
+        4;                                     // so long others may find a leader among themselves
+    static constexpr int kStuckElections = 4;  // so long a leader may wait for its store
+
+    [[nodiscard]] bool is_apply_stuck() const { return ticks_waiting_ > most_ticks_waiting_; }
+
+    const int most_ticks_leaderless_;
+    const int most_ticks_waiting_;
+    std::optional<int> ticks_waiting_;  // of apply
+    bool is_disk_full_ = false;
+    bool is_store_full_ = false;
+    bool is_distrusted_ = false;
+    bool is_degraded_ = false;
+    int ticks_leaderless_ = 0;  // while it holds back
+};
+
+}  // namespace hamster::raft

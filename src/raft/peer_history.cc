@@ -1,0 +1,105 @@
+#include "raft/peer_history.h"
+
+#include <utility>
+
+namespace hamster::raft {
+
+namespace {
+
+Mark mark_in(const proto::Mark& sent) {
+    return {Term{sent.term()}, sent.has_voted(), LogIndex{sent.index()}};
+}
+
+std::pair<std::uint64_t, Mark> rank_of(const proto::Mark& sent) {
+    return {sent.life(), mark_in(sent)};
+}
+
+void put_mark(std::uint64_t life, const Mark& mark, proto::Mark* out) {
+    out->set_life(life);
+    out->set_term(mark.term.value);
+    out->set_has_voted(mark.has_voted);
+    out->set_index(mark.index.value);
+}
+
+// A new run is judged by its starting position, and a sequence number advances only between these
+// two nodes. So a node cannot hide a rollback by catching up with other nodes first.
+bool is_rolled_back(const proto::Standing& theirs, const proto::Heard& heard) {
+    if (theirs.start().life() > heard.mark().life()) return false;
+    if (heard.is_parted()) return true;
+    if (theirs.run() == heard.run()) return theirs.turn() < heard.turn();
+    return rank_of(theirs.start()) < rank_of(heard.mark());
+}
+
+}  // namespace
+
+void PeerHistory::begin_run(std::uint64_t run, std::uint64_t life, const Mark& start) {
+    run_ = run;
+    life_ = life;
+    start_ = start;
+    for (auto& [id, peer] : peers_) peer.echoed.reset();
+}
+
+bool PeerHistory::stamp(const NodeId& to, const Core& core, proto::Standing* out) {
+    const Mark now = core.promised();
+    if (now.term < start_.term) return false;
+    const Peer& peer = peers_[to];
+    out->set_run(run_);
+    out->set_turn(peer.turn);
+    put_mark(life_, start_, out->mutable_start());
+    put_mark(life_, now, out->mutable_now());
+    out->set_kept(core.kept().value);
+    if (peer.heard.has_mark()) *out->mutable_yours() = peer.heard;
+    return true;
+}
+
+PeerHistory::Finding PeerHistory::hear(const NodeId& from, const proto::Standing& theirs,
+                                       const Core& core) {
+    Peer& peer = peers_[from];
+    if (shows_own_rollback(theirs.yours(), peer, core)) return Finding::kSelfRolledBack;
+    if (is_rolled_back(theirs, peer.heard)) return Finding::kSenderRolledBack;
+    note(theirs, &peer);
+    peer.agreed_end = core.log().last().index;
+    return Finding::kNothing;
+}
+
+bool PeerHistory::shows_own_rollback(const proto::Heard& ours, const Peer& peer,
+                                     const Core& core) const {
+    if (ours.mark().life() != life_) return ours.mark().life() > life_;
+    if (ours.is_parted()) return true;
+    if (ours.run() != run_) return mark_in(ours.mark()) > start_;
+    return ours.turn() > peer.turn || mark_in(ours.mark()) > core.reached();
+}
+
+void PeerHistory::note(const proto::Standing& theirs, Peer* peer) {
+    proto::Heard& heard = peer->heard;
+    const bool is_further = !heard.has_mark() || rank_of(theirs.now()) > rank_of(heard.mark());
+    if (is_further || heard.run() != theirs.run()) ++changes_;
+    if (is_further) *heard.mutable_mark() = theirs.now();
+    heard.set_run(theirs.run());
+    heard.set_turn(theirs.turn());
+    heard.set_kept(theirs.kept());
+    heard.clear_is_parted();
+    peer->echoed.reset();
+    if (theirs.yours().run() != run_) return;
+    peer->echoed = mark_in(theirs.yours().mark());
+    if (theirs.yours().turn() == peer->turn) ++peer->turn;
+}
+
+bool PeerHistory::is_told(const NodeId& peer, const Core& core) const {
+    const auto found = peers_.find(peer);
+    return found != peers_.end() && found->second.echoed >= core.promised();
+}
+
+bool PeerHistory::has_gone_on(const NodeId& peer, const Core& core) const {
+    const auto found = peers_.find(peer);
+    const LogIndex first = core.reached_at_start().index;
+    return core.kept() > (found == peers_.end() ? first : found->second.agreed_end.value_or(first));
+}
+
+void PeerHistory::set_parted(const NodeId& peer, bool is_parted) {
+    proto::Heard& heard = peers_[peer].heard;
+    if (heard.is_parted() != is_parted) ++changes_;
+    heard.set_is_parted(is_parted);
+}
+
+}  // namespace hamster::raft

@@ -1,0 +1,48 @@
+// A job for each disk that passes to repair the damage which no read has run into since the start:
+// - shards that the shard store has found damaged by itself,
+// - damage known before the start, which this job saves in the file `damaged`,
+// - before the first layout, shards that are missing from the index. With a layout the `Walker`
+//   finds those.
+//
+// It runs on the control loop. The pointers must outlive the job.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reconcile/context.h"
+#include "reconcile/walker.h"
+
+namespace hamster::reconcile {
+
+class DamageInventory {
+  public:
+    DamageInventory(const DiskContext* context, Walker* walker)
+        : context_(context), walker_(walker) {}
+
+    [[nodiscard]] jobs::Spec job();
+    // The percentage of partitions that are still to be checked for missing shards.
+    [[nodiscard]] std::uint32_t unchecked_percent() const;
+
+  private:
+    jobs::Step step();
+    jobs::Step take_stock();
+    runtime::Task<Result<std::vector<shards::ShardId>>> next_absent();
+    runtime::Task<void> resign();
+    runtime::Task<void> recall();
+    runtime::Task<Result<void>> remember();
+
+    const DiskContext* context_;
+    Walker* walker_;
+    bool has_recalled_ = false;
+    bool is_counted_ = false;
+    bool has_begun_ = false;       // on more than the walker's sample
+    std::uint16_t partition_ = 0;  // the first one that is not done
+    std::uint16_t compared_ = 0;   // the first one whose sums were not compared
+    std::optional<base::BlobId> after_;
+    std::string remembered_;  // what the file holds
+};
+
+}  // namespace hamster::reconcile

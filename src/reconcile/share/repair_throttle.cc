@@ -1,0 +1,138 @@
+#include "reconcile/share/repair_throttle.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "objects/peers/exchange.h"
+
+namespace hamster::reconcile {
+
+using runtime::Task;
+
+namespace {
+
+// A node without clients is asked less often. What a node has said counts for so long.
+constexpr runtime::Micros kShareLookEvery = std::chrono::milliseconds(200);
+constexpr runtime::Micros kAskIdleNodeEvery = std::chrono::milliseconds(800);
+constexpr runtime::Micros kDelaysHold = std::chrono::seconds(3);
+constexpr runtime::Micros kAskBacklogEvery = std::chrono::seconds(5);
+// After such a pause, another repair begins.
+constexpr runtime::Micros kShareForgottenAfter = std::chrono::minutes(1);
+constexpr double kFirstShareRate = 2 * RepairThrottle::kLeastRate;
+constexpr double kGentleShareRate = 1.25 * RepairThrottle::kLeastRate;
+constexpr double kMostShareRate = 1e9;  // from there on nothing waits
+// A slice counts for so many bytes at least: small ones cost nearly as much.
+constexpr std::uint64_t kLeastSharedSlice = 64 << 10;
+// The rate stays when this part of the turns is late. Without repair it is 1 % at most, so a
+// repair that harms nobody gains speed.
+constexpr double kLateTurns = 0.0125;
+// What one look does to the rate if no turn is late; and at worst, so that one stall costs little.
+constexpr double kShareGain = 0.05;
+constexpr double kLeastShareFactor = 0.6;
+// The load changes during a long repair. So all nodes slow down at the same time of day, and what
+// is normal is learned anew.
+constexpr std::chrono::milliseconds kRelearnEvery = std::chrono::minutes(5);
+constexpr std::chrono::milliseconds kRelearnFor = std::chrono::seconds(12);
+// A timer may be so late without a loss of rate.
+constexpr runtime::Micros kShareSlack = std::chrono::milliseconds(2);
+
+}  // namespace
+
+RepairThrottle::RepairThrottle(objects::LocalNode* node, BacklogBytes backlog,
+                               base::Metrics* metrics)
+    : node_(node),
+      backlog_(std::move(backlog)),
+      waits_(metrics->counter("hamster_repair_gave_way_total",
+                              "Slices of repair that waited, so that clients stay fast")) {}
+
+Task<void> RepairThrottle::take(std::uint64_t bytes, std::function<bool()> can_wait) {
+    if (!node_->options.delays) co_return;
+    const auto must_wait = [this, &can_wait] {
+        look();
+        return node_->now() < has_clients_until_ && rate_now() < kMostShareRate && can_wait();
+    };
+    if (!must_wait()) co_return;
+    co_await line_.acquire(1);
+    if (must_wait()) {
+        const runtime::Time now = node_->now();
+        const runtime::Time turn = std::max(next_turn_, now + -kShareSlack);
+        const double seconds = static_cast<double>(std::max(bytes, kLeastSharedSlice)) / rate_now();
+        next_turn_ = turn + runtime::Micros(static_cast<std::int64_t>(seconds * 1e6));
+        if (turn > now) {
+            waits_.add();
+            gives_way_until_ = now + kDelaysHold;
+            co_await node_->control->clock.sleep(turn - now);
+        }
+    }
+    line_.release(1);
+}
+
+double RepairThrottle::rate_now() const {
+    const std::chrono::milliseconds time_of_day(node_->control->clock.unix_ms());
+    const bool relearns =
+        node_->now() - began_ >= kRelearnEvery && time_of_day % kRelearnEvery < kRelearnFor;
+    return relearns ? kLeastRate : rate_;
+}
+
+// By the largest backlog of this repair: a floor that fell with the backlog would never end it.
+void RepairThrottle::follow_backlog() {
+    if (node_->now() - backlog_asked_at_ < kAskBacklogEvery) return;
+    backlog_asked_at_ = node_->now();
+    const std::uint64_t bytes = backlog_();
+    const double needed = static_cast<double>(bytes) / static_cast<double>(kLongestRepair.count());
+    floor_ = bytes == 0 ? kLeastRate : std::clamp(needed, floor_, kMostShareRate);
+}
+
+void RepairThrottle::look() {
+    const runtime::Time now = node_->now();
+    if (now - looked_at_ < kShareLookEvery) return;
+    if (now - std::exchange(looked_at_, now) > kShareForgottenAfter) {
+        began_ = now;
+        rate_ = kFirstShareRate;
+        floor_ = kLeastRate;
+        heard_ = {};
+        node_delays_.clear();
+    }
+    follow_backlog();
+    const limit::LatencyCounts heard = std::exchange(heard_, {});
+    const double late =
+        static_cast<double>(heard.late) / std::max(1.0, static_cast<double>(heard.turns));
+    const double factor = std::max(kLeastShareFactor, 1 + kShareGain * (1 - late / kLateTurns));
+    // Clients say nothing about a rate that is not in use.
+    if (rate_now() >= rate_) rate_ = std::clamp(rate_ * factor, floor_, kMostShareRate);
+
+    // Clients that are late even at the least rate are so for another reason.
+    const bool disturbs = rate_now() > kGentleShareRate;
+    note(node_->options.self, node_->options.delays(disturbs));
+    if (!node_->is_shared() || !node_->background().is_open()) return;
+    for (const base::NodeId& other : node_->options.remote->others()) {
+        runtime::Time& ask_at = node_delays_[other].ask_at;
+        if (now < ask_at || !node_->is_up(other)) continue;
+        ask_at = runtime::Time::never();  // until it has answered
+        runtime::spawn(node_->control->executor, node_->background(), "repair share",
+                       ask(other, disturbs));
+    }
+}
+
+// A node that does not answer, or runs an older release, holds nothing back.
+Task<void> RepairThrottle::ask(base::NodeId node, bool disturbs) {
+    const auto answer = co_await node_->options.remote->call(node, objects::RemoteMethod::kKeep,
+                                                             objects::encode_repairing(disturbs));
+    note(node, answer ? objects::decode_delays(*answer).value_or(limit::LatencyCounts())
+                      : limit::LatencyCounts());
+}
+
+void RepairThrottle::note(const base::NodeId& node, limit::LatencyCounts said) {
+    const runtime::Time now = node_->now();
+    const NodeDelays before = std::exchange(
+        node_delays_[node], {said, now, said.turns > 0 ? now : now + kAskIdleNodeEvery});
+    if (said.turns == 0) return;
+    has_clients_until_ = now + kDelaysHold;
+    const bool goes_on = before.said.turns > 0 && now - before.said_at < kDelaysHold &&
+                         said.turns >= before.said.turns && said.late >= before.said.late;
+    if (!goes_on) return;
+    heard_.turns += said.turns - before.said.turns;
+    heard_.late += said.late - before.said.late;
+}
+
+}  // namespace hamster::reconcile

@@ -1,0 +1,64 @@
+// Throttles repair so that it does not slow down clients (docs/adr/0094). While repair runs, it
+// polls all nodes for how many steps of their client requests were delayed (limit::LatencyCounts),
+// and adjusts a rate so that few are. Slices are spaced evenly at that rate. Without clients
+// nothing waits. However slow the clients are, the rate is at least kLeastRate, and enough to
+// finish the repair within kLongestRepair. Use it only on the control loop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+
+#include "base/metrics.h"
+#include "limit/latency_counts.h"
+#include "objects/local_node.h"
+#include "runtime/sync.h"
+
+namespace hamster::reconcile {
+
+class RepairThrottle {
+  public:
+    static constexpr double kLeastRate = 6e6;  // bytes of shards in a second
+    static constexpr std::chrono::seconds kLongestRepair = std::chrono::hours(48);
+    using BacklogBytes = std::function<std::uint64_t()>;
+
+    // It must live until the node's background tasks have ended.
+    RepairThrottle(objects::LocalNode* node, BacklogBytes backlog, base::Metrics* metrics);
+
+    // Waits for the turn of a slice; first come, first served. `can_wait` is asked only while there
+    // are clients, and again when the turn has come.
+    runtime::Task<void> take(std::uint64_t bytes, std::function<bool()> can_wait);
+    // Whether a slice has had to wait in the last seconds.
+    [[nodiscard]] bool gives_way() const { return node_->now() < gives_way_until_; }
+
+  private:
+    static constexpr runtime::Time kLongAgo{INT64_MIN / 2};
+    struct NodeDelays {
+        limit::LatencyCounts said;
+        runtime::Time said_at = kLongAgo;
+        runtime::Time ask_at = kLongAgo;
+    };
+
+    void look();
+    void follow_backlog();
+    [[nodiscard]] double rate_now() const;
+    runtime::Task<void> ask(base::NodeId node, bool disturbs);
+    void note(const base::NodeId& node, limit::LatencyCounts said);
+
+    objects::LocalNode* node_;
+    BacklogBytes backlog_;
+    std::map<base::NodeId, NodeDelays> node_delays_;
+    limit::LatencyCounts heard_;  // since the last look
+    double rate_ = kLeastRate;
+    double floor_ = kLeastRate;
+    runtime::Time backlog_asked_at_ = kLongAgo;
+    runtime::Time began_ = kLongAgo;  // this repair
+    runtime::Time looked_at_ = kLongAgo;
+    runtime::Time has_clients_until_ = kLongAgo;
+    runtime::Time gives_way_until_ = kLongAgo;
+    runtime::Time next_turn_ = kLongAgo;
+    runtime::Semaphore line_{1};
+    base::Counter& waits_;
+};
+
+}  // namespace hamster::reconcile

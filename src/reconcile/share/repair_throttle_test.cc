@@ -1,0 +1,137 @@
+// Repair beside the clients of another node. Times are those of the simulator.
+#include "reconcile/share/repair_throttle.h"
+
+#include <gtest/gtest.h>
+
+#include "objects/peers/exchange.h"
+#include "reconcile/testing/reconcile_scene.h"
+
+namespace hamster::reconcile::repair_share_test {
+namespace {
+
+using namespace testing;  // NOLINT(google-build-using-namespace): its own scene
+
+constexpr std::uint64_t kSlice = 256 << 10;
+
+// Node 1 repairs, a slice in a millisecond at best. Above some rate, clients of node 2 are late.
+struct Neighbours {
+    explicit Neighbours(SimCluster* cluster) : node(&cluster->node(1)->objects->node()) {
+        cluster->node(2)->delays = [this](bool repair_disturbs) {
+            gentle_looks += repair_disturbs ? 0 : 1;
+            const double rate = 5.0 * static_cast<double>(std::exchange(since_look, 0));
+            delays.turns += 100;
+            delays.late += rate > harmless_rate ? 5 : 0;
+            return delays;
+        };
+    }
+    // MB a second.
+    Task<double> repair_for(int seconds) {
+        const runtime::Time end = node->now() + std::chrono::seconds(seconds);
+        const std::function<bool()> can_wait = [] { return true; };
+        double bytes = 0;
+        while (node->now() < end) {
+            co_await share.take(kSlice, can_wait);
+            co_await node->control->clock.sleep(std::chrono::milliseconds(1));
+            since_look += kSlice;
+            bytes += kSlice;
+        }
+        co_return bytes / seconds / 1e6;
+    }
+    Task<double> settled_rate(int after_seconds) {
+        co_await runtime::run_on(node->control->executor, repair_for(after_seconds));
+        co_return co_await runtime::run_on(node->control->executor, repair_for(4));
+    }
+
+    objects::LocalNode* node;
+    base::Metrics metrics;
+    std::uint64_t backlog = 0;
+    RepairThrottle share{node, [this] { return backlog; }, &metrics};
+    double harmless_rate = 0;
+    std::uint64_t since_look = 0;
+    int gentle_looks = 0;
+    limit::LatencyCounts delays;
+};
+
+Task<void> follows_clients(SimCluster* cluster) {
+    Neighbours scene(cluster);
+    for (const double harmless : {80.0, 20.0, 60.0}) {
+        scene.harmless_rate = harmless * 1e6;
+        const double rate = co_await scene.settled_rate(10);
+        EXPECT_NEAR(rate, harmless, harmless / 5);
+    }
+    EXPECT_EQ(scene.gentle_looks, 0);
+    scene.harmless_rate = 0;
+    const double least = co_await scene.settled_rate(6);
+    EXPECT_NEAR(least, RepairThrottle::kLeastRate / 1e6, 0.3);
+    EXPECT_GT(scene.gentle_looks, 0) << "the node may learn that this is normal";
+    cluster->node(2)->delays = nullptr;
+    const double alone = co_await scene.settled_rate(4);
+    EXPECT_GT(alone, 200);
+    EXPECT_FALSE(scene.share.gives_way());
+    co_await cluster->sleep_ms(1000);  // for the last answer
+}
+TEST(RepairThrottle, TakesWhatClientsLeaveAndNeverNothing) {
+    run_scene({.nodes = 2}, follows_clients);
+}
+
+Task<void> large_disk(SimCluster* cluster) {
+    Neighbours scene(cluster);  // its clients are late at any rate
+    constexpr double kInTwoDays = 20e6 / (48 * 3600);
+    for (const std::uint64_t terabytes : {20U, 1U}) {
+        scene.backlog = terabytes * 1'000'000'000'000;
+        const double rate = co_await scene.settled_rate(6);
+        EXPECT_NEAR(rate, kInTwoDays, 3) << terabytes << " TB are left";
+    }
+    scene.backlog = 0;
+    const double after = co_await scene.settled_rate(12);
+    EXPECT_NEAR(after, RepairThrottle::kLeastRate / 1e6, 0.3);
+    cluster->node(2)->delays = nullptr;
+    co_await cluster->sleep_ms(1000);  // for the last answer
+}
+TEST(RepairThrottle, ClientsDoNotMakeARepairLastForWeeks) { run_scene({.nodes = 2}, large_disk); }
+
+// Node 4 replaces node 3, while all clients are late. Answers how many slices have waited.
+Task<std::uint64_t> replace_beside_clients(SimCluster* cluster, bool is_last_copy) {
+    constexpr std::uint64_t kObjects = 20;
+    co_await cluster->lay(1, 2, {1, 2, 3});
+    for (std::uint64_t i = 0; i < kObjects; ++i) {
+        const auto put = co_await put_on(cluster->node(1), std::to_string(i), i, 1000);
+        EXPECT_TRUE(put.has_value());
+    }
+    cluster->node(4)->delays = [turns = std::uint64_t{0}](bool) mutable {
+        turns += 100;
+        return limit::LatencyCounts{turns, turns};
+    };
+    cluster->network.take_down(3);
+    if (is_last_copy) cluster->network.take_down(2);
+    co_await cluster->lay(1, 2, {1, 2, 4});
+    co_await cluster->sleep_ms(20'000);
+    EXPECT_EQ(cluster->metric("hamster_repaired_shards_total"), kObjects);
+    co_return cluster->metric("hamster_repair_gave_way_total");
+}
+
+Task<void> one_to_spare(SimCluster* cluster) {
+    const std::uint64_t waits = co_await replace_beside_clients(cluster, false);
+    EXPECT_GT(waits, 10U);
+}
+TEST(RepairThrottle, RepairGivesWay) { run_scene({.nodes = 4}, one_to_spare, with_reconciler({})); }
+
+Task<void> none_to_spare(SimCluster* cluster) {
+    const std::uint64_t waits = co_await replace_beside_clients(cluster, true);
+    EXPECT_EQ(waits, 0U);
+}
+TEST(RepairThrottle, ButNotWithTheLastCopy) {
+    run_scene({.nodes = 4}, none_to_spare, with_reconciler({}));
+}
+
+TEST(RepairThrottle, TheBytesOfItsQuestionAndTheAnswer) {
+    EXPECT_EQ(objects::encode_repairing(true), "\xD0\x0F\x01");
+    EXPECT_EQ(objects::says_repair_disturbs(objects::encode_repairing(false)), false);
+    EXPECT_EQ(objects::says_repair_disturbs(objects::encode_overloaded()), std::nullopt);
+    EXPECT_EQ(objects::encode_delays({3, 2}), "\xD0\x0F\x03\xD8\x0F\x02");
+    EXPECT_EQ(objects::decode_delays("\x08\x01").value().turns, 0U) << "of an older release";
+    EXPECT_FALSE(objects::decode_delays("\xD0").has_value());
+}
+
+}  // namespace
+}  // namespace hamster::reconcile::repair_share_test

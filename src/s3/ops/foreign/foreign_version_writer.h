@@ -1,0 +1,105 @@
+// Stores *foreign* versions: object versions that were created in another store, and arrive by
+// import or replication. They keep their version ids, dates and locks. This class validates their
+// metadata as it would a client's headers, verifies their bytes, and commits them. It does not
+// authorize: the caller must. Use it on one I/O loop; calls may overlap.
+//
+// Every call is idempotent. An error for which is_transient() holds is transient, and the call may
+// be retried.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/ids.h"
+#include "objects/service.h"
+#include "s3/front/context.h"
+#include "s3/front/digest_lane.h"
+#include "s3/wire/error.h"
+
+namespace hamster::s3::ops {
+
+struct ForeignVersion {
+    std::string key = {};
+    proto::Foreign foreign = {};
+    // Only these fields are used: delete_marker, size, headers, retention, legal_hold, and the kind
+    // and key_id of encryption. What was encrypted is encrypted here too: under the named key if
+    // one of that name exists, otherwise under the cluster's own. All else follows the bucket's
+    // settings.
+    proto::Version version = {};
+};
+
+// Exactly `size` bytes must come from the source.
+struct ForeignBody {
+    objects::BodySource* source = nullptr;  // outlives the call; may be null if `size` is 0
+    std::uint64_t size = 0;
+    std::string md5 = {};           // the expected MD5, 16 bytes; empty: unknown
+    proto::Checksum checksum = {};  // the algorithm to compute, and any expected value
+    // For a version that is encrypted with a client's key (SSE-C). The source then yields the
+    // ciphertext, which is longer than `size`. Only its MD5 can be verified.
+    proto::Seal seal = {};
+    std::string sealed_md5 = {};
+};
+
+struct ForeignWriteResult {
+    enum class Result : std::uint8_t {
+        kStored,
+        kUpdated,    // it existed, and its tags or locks were updated
+        kUnchanged,  // it existed already
+        kMissing,    // only from follow(): it does not exist here
+        kDiffers,    // a different version has its id here, and is kept
+    };
+    Result result = Result::kStored;
+    std::string note = {};  // for people: how the stored version differs from the source's
+};
+
+// The multipart upload of a version that arrives in parts. S3 clients cannot add to it.
+struct ForeignUpload {
+    std::string id = {};
+    std::vector<proto::Part> parts = {};  // that are here already, ascending
+};
+
+// Whether the error is transient: no quorum, a full disk, a node that is stopping, a source that
+// broke off.
+bool is_transient(const S3Error& error);
+
+class ForeignVersionWriter {
+  public:
+    // `context` must outlive this object. Commands are attributed to `caller`, and versions belong
+    // to the bucket's owner. If the bucket has been recreated under another `id`, calls fail with
+    // NoSuchBucket.
+    ForeignVersionWriter(Context* context, std::string bucket, const base::BucketId& id,
+                         proto::Caller caller);
+
+    // From now on, computes the MD5s of large bodies in batches on the thread pool (digest_lane.h).
+    void hash_in_batches() { md5s_ = std::make_shared<DigestBatcher>(&crypto::lane_kernel(false)); }
+
+    // Updates the tags and locks of a version that exists here. Proposes nothing if they are
+    // unchanged and the version has no `as_of`. Also returns kMissing for an imported null version
+    // that is to be replaced.
+    runtime::Task<S3Result<ForeignWriteResult>> follow(ForeignVersion version);
+    // Stores a delete marker, or an object of at most 5 GiB that was no multipart upload. If the
+    // version turns out to exist, acts like follow().
+    runtime::Task<S3Result<ForeignWriteResult>> put(ForeignVersion version, ForeignBody body);
+
+    // The upload that an earlier attempt has begun for this version, or a new one.
+    runtime::Task<S3Result<ForeignUpload>> begin(ForeignVersion version);
+    // Returns the part as stored, with its MD5 and its checksum.
+    runtime::Task<S3Result<proto::Part>> put_part(std::string key, std::string upload,
+                                                  std::uint32_t number, ForeignBody body);
+    // `parts` holds the number and md5 of each part. Afterwards the upload is gone, unless the
+    // error is transient.
+    runtime::Task<S3Result<ForeignWriteResult>> complete(ForeignVersion version, std::string upload,
+                                                         std::vector<proto::Part> parts);
+    runtime::Task<S3Result<>> abort(std::string key, std::string upload);
+
+  private:
+    Context* context_;
+    std::string bucket_;
+    base::BucketId id_;
+    proto::Caller caller_;
+    std::shared_ptr<DigestBatcher> md5s_;  // may be null
+};
+
+}  // namespace hamster::s3::ops

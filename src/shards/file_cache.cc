@@ -1,0 +1,135 @@
+#include "shards/file_cache.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.h"
+
+namespace hamster::shards {
+
+namespace {
+
+constexpr runtime::Micros kLookEvery = std::chrono::milliseconds(1);
+
+// Destroyed from the bottom up: its place is free once the file is closed.
+struct Counted {
+    std::shared_ptr<const char> place;
+    std::unique_ptr<runtime::File> file;
+};
+
+}  // namespace
+
+FileCache::FileCache(runtime::World* control, Directory* directory, std::size_t limit,
+                     StoreMetrics* meters)
+    : control_(control), directory_(directory), limit_(limit), meters_(meters) {
+    HAMSTER_ASSERT(limit >= kLeast, limit);
+}
+
+OpenFile FileCache::find(SegmentFile* file) {
+    const std::lock_guard lock(mutex_);
+    if (file->open_ != nullptr) by_use_.splice(by_use_.end(), by_use_, file->place_);
+    return file->open_;
+}
+
+runtime::Task<Result<OpenFile>> FileCache::open(SegmentFileRef file) {
+    if (OpenFile open = find(file.get())) co_return open;
+    auto opened = co_await runtime::run_on(control_->executor, open_here(std::move(file)));
+    co_return opened;
+}
+
+// Once for all who want it at the same time.
+runtime::Task<Result<OpenFile>> FileCache::open_here(SegmentFileRef file) {
+    if (const auto other = file->opening_) {
+        co_await other->done.wait();
+        co_return other->outcome;
+    }
+    if (OpenFile open = find(file.get())) co_return open;
+    const auto opening = std::make_shared<SegmentFile::Opening>();
+    file->opening_ = opening;
+    auto opened = co_await open_again(file);
+    opening->outcome = std::move(opened);
+    file->opening_ = nullptr;
+    opening->done.set();
+    co_return opening->outcome;
+}
+
+runtime::Task<Result<OpenFile>> FileCache::open_again(SegmentFileRef file) {
+    std::string path = segment_path(directory_->path(), file->name_.id, file->name_.lane);
+    auto opened = co_await open_counted(std::move(path), mode_);
+    if (!opened) {
+        // A missing file, above all, must not read as a shard that was never there.
+        const Code code = opened.error().code == Code::kIo ? Code::kIo : Code::kUnavailable;
+        co_return fail(code, std::move(opened).error().context);
+    }
+    meters_->opened_segment();
+    if (!file->is_deleted_) adopt(file, *opened);
+    co_return opened;
+}
+
+runtime::Task<Result<OpenFile>> FileCache::create(std::string path) {
+    return open_counted(std::move(path), runtime::Disk::Mode::kCreate);
+}
+
+runtime::Task<Result<OpenFile>> FileCache::open_counted(std::string path,
+                                                        runtime::Disk::Mode mode) {
+    auto counted = std::make_shared<Counted>();
+    counted->place = co_await take_place();
+    CO_TRY_ASSIGN(counted->file, co_await control_->disk.open(std::move(path), mode));
+    meters_->set_open_segments(count());
+    runtime::File* const file = counted->file.get();
+    co_return OpenFile(std::move(counted), file);
+}
+
+// First come, first served.
+runtime::Task<std::shared_ptr<const char>> FileCache::take_place() {
+    co_await turn_.acquire(1);
+    while (count() >= limit_) {
+        if (close_one()) continue;
+        // All are in use, and whoever is done with one tells nobody: he may be on another loop.
+        co_await control_->clock.sleep(kLookEvery);
+    }
+    std::shared_ptr<const char> place = places_;
+    HAMSTER_ASSERT(count() <= limit_, count(), limit_);
+    turn_.release(1);
+    co_return place;
+}
+
+// False: all are in use.
+bool FileCache::close_one() {
+    OpenFile closing;  // outlives the lock: closing may take time
+    const std::lock_guard lock(mutex_);
+    // Who has none cannot get one but by find(): nobody takes it up meanwhile.
+    const auto idle = std::ranges::find_if(
+        by_use_, [](const SegmentFileRef& file) { return file->open_.use_count() == 1; });
+    if (idle == by_use_.end()) return false;
+    closing = std::exchange((*idle)->open_, nullptr);
+    by_use_.erase(idle);
+    return true;
+}
+
+void FileCache::set_limit(std::size_t limit) {
+    HAMSTER_ASSERT(limit >= kLeast, limit);
+    limit_ = limit;
+    while (count() > limit_) {
+        if (!close_one()) break;
+    }
+    meters_->set_open_segments(count());
+}
+
+void FileCache::adopt(const SegmentFileRef& file, OpenFile open) {
+    const std::lock_guard lock(mutex_);
+    HAMSTER_ASSERT(file->open_ == nullptr && !file->is_deleted_, file->name_.id);
+    file->open_ = std::move(open);
+    file->place_ = by_use_.insert(by_use_.end(), file);
+}
+
+void FileCache::forget(const SegmentFileRef& file) {
+    OpenFile closing;
+    const std::lock_guard lock(mutex_);
+    file->is_deleted_ = true;
+    if (file->open_ == nullptr) return;
+    closing = std::exchange(file->open_, nullptr);
+    by_use_.erase(file->place_);
+}
+
+}  // namespace hamster::shards

@@ -1,0 +1,98 @@
+// An LRU cache of open segment files, which bounds the file descriptors of a shard store however
+// many segments it has. When the limit is reached, the least recently used file is closed, but
+// never one that a caller still holds. Files are opened on the control loop, and any loop may take
+// one that is open.
+#pragma once
+
+#include <cstddef>
+#include <list>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "runtime/sync.h"
+#include "runtime/world.h"
+#include "shards/directory.h"
+#include "shards/store_metrics.h"
+
+namespace hamster::shards {
+
+// Hold it for one operation, or for writes together with the fsync that makes them durable: an
+// fsync through another descriptor need not report their failure. A holder must not wait for a
+// second file, which could deadlock.
+using OpenFile = std::shared_ptr<runtime::File>;
+
+// The file of a segment, open or not. A recycled segment shares it with its predecessor.
+class SegmentFile {
+  public:
+    explicit SegmentFile(SegmentName name) : name_(name) {}
+
+  private:
+    friend class FileCache;
+    struct Opening {
+        Result<OpenFile> outcome;
+        runtime::Event done;
+    };
+    const SegmentName name_;
+    // Guarded by the mutex of FileCache.
+    OpenFile open_;                                            // null: closed
+    std::list<std::shared_ptr<SegmentFile>>::iterator place_;  // in FileCache::by_use_, while open
+    // Control loop.
+    std::shared_ptr<Opening> opening_;
+    bool is_deleted_ = false;
+};
+using SegmentFileRef = std::shared_ptr<SegmentFile>;
+
+class FileCache {
+  public:
+    // The write paths hold three files open while they append to them. The others serve all other
+    // users.
+    static constexpr std::size_t kLeast = 5;
+
+    // At most `limit` files are open at a time.
+    FileCache(runtime::World* control, Directory* directory, std::size_t limit,
+              StoreMetrics* meters);
+
+    // Waits while all are in use. Any loop. kIo: the device failed. kUnavailable: it cannot be
+    // opened now (no descriptors, a disk that is not mounted), which says nothing about what is in
+    // it. A file that is being deleted gives either.
+    runtime::Task<Result<OpenFile>> open(SegmentFileRef file);
+
+    // The following methods are for the control loop only.
+    //
+    // Creates a file that counts against the limit, but that open() does not know yet.
+    runtime::Task<Result<OpenFile>> create(std::string path);
+    // Adds an open file to the cache, so that open() finds it.
+    void adopt(const SegmentFileRef& file, OpenFile open);
+    // Drops a deleted file from the cache. Its space is freed once no caller holds it.
+    void forget(const SegmentFileRef& file);
+    void set_limit(std::size_t limit);
+    void open_only_to_read() { mode_ = runtime::Disk::Mode::kRead; }
+
+    [[nodiscard]] Directory* directory() const { return directory_; }
+    [[nodiscard]] std::size_t count() const {
+        return static_cast<std::size_t>(places_.use_count()) - 1;
+    }
+
+  private:
+    OpenFile find(SegmentFile* file);
+    runtime::Task<Result<OpenFile>> open_here(SegmentFileRef file);
+    runtime::Task<Result<OpenFile>> open_again(SegmentFileRef file);
+    runtime::Task<Result<OpenFile>> open_counted(std::string path, runtime::Disk::Mode mode);
+    runtime::Task<std::shared_ptr<const char>> take_place();
+    bool close_one();
+
+    runtime::World* control_;
+    Directory* directory_;
+    std::size_t limit_;
+    StoreMetrics* meters_;
+    runtime::Disk::Mode mode_ = runtime::Disk::Mode::kReadWrite;
+    // Each open file holds a copy, so the use count is the number of open files, on whichever
+    // thread they are closed.
+    const std::shared_ptr<const char> places_ = std::make_shared<char>();
+    runtime::Semaphore turn_{1};
+    std::mutex mutex_;
+    std::list<SegmentFileRef> by_use_;  // the open ones, the latest use last; guarded by mutex_
+};
+
+}  // namespace hamster::shards

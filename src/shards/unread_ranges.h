@@ -1,0 +1,44 @@
+// Tracks the ranges of small segment files that recovery could not read, and that may hold records
+// which the index does not know. The read error may be transient, so nothing is discarded: the
+// ranges are stored in the index, and each start reads them again. Until that succeeds, their files
+// are kept, and so is all data in the large segments that a seal record (the list of a large
+// shard's extents) in them could refer to. It is used on the control loop, during recovery.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "shards/core.h"
+
+namespace hamster::shards {
+
+struct UnreadRange {
+    std::uint32_t segment = 0;
+    std::uint32_t from = 0;  // equal to `to`: the segment's generation could not be read
+    std::uint32_t to = 0;
+    std::uint64_t generation = 0;
+    std::uint32_t next_segment = 0;  // its seals name only segments with lower ids
+};
+
+class UnreadRanges {
+  public:
+    explicit UnreadRanges(Core* core) : core_(core) {}
+
+    // Loads the ranges of earlier starts from the index. May fail with kCorrupt.
+    Result<void> load();
+    [[nodiscard]] const std::vector<UnreadRange>& earlier() const { return earlier_; }
+    // Records a range. Call it before anything after the range is added to the index.
+    Result<void> note(const Segment& segment, std::uint64_t from, std::uint64_t to);
+    // Call it after all replays. It forgets the earlier ranges, pins the segments that this start's
+    // ranges protect, and unseals those that are no longer protected, so that recovery trims them.
+    Result<void> conclude();
+    // Of this start, or of the one before.
+    [[nodiscard]] bool has_any() const { return !earlier_.empty() || !found_.empty(); }
+
+  private:
+    Core* core_;
+    std::vector<UnreadRange> earlier_;
+    std::vector<UnreadRange> found_;
+};
+
+}  // namespace hamster::shards

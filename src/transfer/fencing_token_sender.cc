@@ -1,0 +1,149 @@
+#include "transfer/fencing_token_sender.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding.h"
+
+namespace hamster::transfer {
+
+namespace fencing_token_steps {
+namespace {
+
+using runtime::Task;
+using s3client::Outcome;
+
+// A sender that takes over raises the count by this much, to get past every token that the other
+// sender may still have in flight.
+constexpr std::uint64_t kLeap = 1000;
+constexpr int kMostOffers = 6;  // two are needed, unless another node leads too
+
+std::unexpected<s3client::Failure> failure(std::string why) {
+    return std::unexpected(s3client::Failure{.message = std::move(why)});
+}
+
+struct Held {
+    proto::Baton baton;
+    std::uint64_t warrant = 0;  // identifies this cluster's latest recovery and move
+};
+
+// The read is linearizable, so the receiver cannot hold a later token from this cluster.
+Task<Result<Held>> read_held(const Context* context, std::string name) {
+    const auto view = co_await context->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(proto::Baton baton, meta::fencing_token_named(*view, name));
+    CO_TRY_ASSIGN(const proto::Baton move,
+                  meta::fencing_token_named(*view, meta::kMoveFencingToken));
+    CO_TRY_ASSIGN(const proto::Recoveries recoveries, view->recoveries());
+    const std::uint64_t recovery = recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
+    co_return Held{std::move(baton), recovery ^ move.value()};
+}
+
+proto::Baton as_sent(const Context& context, const proto::Baton& baton) {
+    proto::Baton sent;
+    sent.set_cluster_id(std::string(context.cluster.view()));
+    sent.set_count(baton.count());
+    sent.set_value(baton.value());
+    sent.set_previous(baton.previous());
+    return sent;
+}
+
+proto::Baton successor(const Context& context, const Held& held, std::uint64_t count_there) {
+    proto::Baton next;
+    next.set_count(held.baton.count() + 1);
+    if (held.warrant != held.baton.warrant()) {
+        // The time puts two recoveries from one backup in order.
+        next.set_count(kLeap +
+                       std::max({next.count(), count_there, context.metadata->stamp_now()}));
+    }
+    next.set_value(context.world->random.next() | 1U);
+    next.set_previous(held.baton.value());
+    next.set_warrant(held.warrant);
+    return next;
+}
+
+// Records the refusal for the alarm. If the proposal fails, the next refusal tries again.
+Task<void> note_refusal(const Context* context, std::string name, proto::Baton baton) {
+    const std::uint64_t now_ms = context->metadata->stamp_now();
+    if (now_ms < baton.refused_ms() + meta::kFencingTokenRefusalEveryMs) co_return;
+    baton.set_refused_ms(now_ms);
+    baton.set_peer(base::hex_encode(base::as_bytes(name.substr(1, sizeof(base::ClusterId)))));
+    (void)co_await context->metadata->propose(meta::put_baton(name, baton, baton));
+}
+
+// Returns true once the receiver has accepted a token that was generated in this call, which no
+// clone can have. Each token is committed before it is offered, and gets a successor only after it
+// was accepted.
+Task<Outcome<bool>> advance(const Context* context, const FencingTokenReceiver* receiver) {
+    std::uint64_t made = 0;
+    std::uint64_t refused = 0;
+    for (int round = 0; round < kMostOffers; ++round) {
+        const auto held = co_await read_held(context, receiver->name);
+        if (!held) co_return failure(held.error().context);
+        const proto::Baton& baton = held->baton;
+        const bool begins_anew = baton.value() == 0 || baton.warrant() != held->warrant;
+        proto::BatonOffer offer;
+        *offer.mutable_baton() = as_sent(*context, baton);
+        offer.set_insists(!begins_anew && baton.value() == refused);
+        CO_TRY_ASSIGN(const auto answer, co_await receiver->offer(offer));
+        if (!begins_anew && answer.is_taken() && baton.value() == made) co_return true;
+        if (begins_anew || answer.is_taken()) {
+            proto::Baton next = successor(*context, *held, answer.count());
+            made = next.value();
+            // If another node was faster, the next round goes on with its baton.
+            const auto put = co_await context->metadata->propose(
+                meta::put_baton(receiver->name, std::move(next), baton));
+            if (!put) co_return failure(put.error().context);
+        } else if (offer.insists()) {
+            co_await note_refusal(context, receiver->name, baton);
+            co_return false;
+        } else {
+            refused = baton.value();
+        }
+    }
+    co_return failure("another node of this cluster sends at the same time");
+}
+
+}  // namespace
+}  // namespace fencing_token_steps
+
+runtime::Task<s3client::Outcome<>> FencingTokenSender::pass(FencingTokenReceiver receiver) {
+    const auto level = context_->metadata->here().level();
+    if (!level) co_return fencing_token_steps::failure(level.error().context);
+    if (level->level() < meta::kHasSitesFrom) co_return s3client::Outcome<>();
+    std::erase_if(verdicts_, [now = context_->now()](const auto& one) {
+        return one.second.use_count() == 1 && one.second->holds_until <= now;
+    });
+    const std::shared_ptr<Verdict> verdict =
+        verdicts_.try_emplace(receiver.name, std::make_shared<Verdict>()).first->second;
+    co_await verdict->turn.acquire(1);
+    s3client::Outcome<bool> is_taken = verdict->is_taken;
+    if (verdict->holds_until <= context_->now()) {
+        is_taken = co_await fencing_token_steps::advance(context_, &receiver);
+        verdict->is_taken = is_taken.value_or(false);
+        const Options& options = context_->options;
+        const std::chrono::milliseconds holds(verdict->is_taken ? options.check_remote_every_ms
+                                                                : options.step_every_ms);
+        if (is_taken.has_value()) verdict->holds_until = context_->now() + holds;
+    }
+    verdict->turn.release(1);
+    CO_TRY(is_taken);
+    if (*is_taken) co_return s3client::Outcome<>();
+    co_return fencing_token_steps::failure(
+        "the receiver has heard from another store that claims to be this cluster, or this one was "
+        "set back "
+        "in time. If this is the real one, stop the other one and run `hamster confirm-move` here");
+}
+
+void FencingTokenSender::doubt(const std::string& name) {
+    const auto found = verdicts_.find(name);
+    if (found != verdicts_.end()) found->second->holds_until = {};
+}
+
+proto::Baton shown_fencing_token(const Context& context, const std::string& name) {
+    const auto baton = meta::fencing_token_named(context.metadata->here(), name);
+    return baton && baton->value() != 0 ? fencing_token_steps::as_sent(context, *baton)
+                                        : proto::Baton();
+}
+
+}  // namespace hamster::transfer
