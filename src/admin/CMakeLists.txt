@@ -35,7 +35,7 @@ hamster_room(admin
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
     COLD . BUT credentials|root_pairs
     UNITS ops/declare/ ops/feed/|ops/transfer/ ops/ operation.cc
-    DEPS hamster_transfer hamster_feed hamster_iam hamster_cluster hamster_reconcile ext_boost_json)
+    DEPS hamster_declaration hamster_importer hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     ops/disks/disks_test.cc
     ops/site/site_verdict_test.cc

@@ -42,7 +42,7 @@ namespace hamster::s3 {
 class Trace;
 }
 namespace hamster::transfer {
-class Jobs;
+struct Context;
 }
 
 namespace hamster::admin {
@@ -74,7 +74,7 @@ struct Backend {
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
     feed::FeedConsumers* feed = nullptr;
-    transfer::Jobs* transfers = nullptr;
+    const transfer::Context* transfers = nullptr;
     keys::KeyRing* key_ring = nullptr;
     Identities* identities = nullptr;
     const RootKeyPairs* root = nullptr;

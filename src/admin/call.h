@@ -31,7 +31,7 @@ namespace hamster::s3 {
 class Trace;
 }
 namespace hamster::transfer {
-class Jobs;
+struct Context;
 }
 
 namespace hamster::admin {
@@ -127,7 +127,7 @@ struct EventsCall : Call {
 
 struct TransferCall : ClusterCall {
     explicit TransferCall(Backend* node);
-    transfer::Jobs* transfers;
+    const transfer::Context* transfers;
 };
 
 // Gives access to every component. Only for operations that span the whole node, such as the status

@@ -8,8 +8,8 @@
 #include "admin/ops/declare/apply.h"
 #include "base/encoding.h"
 #include "cli/text/shown_text.h"
+#include "declaration/file.h"
 #include "runtime/real/text_file.h"
-#include "transfer/declaration/file.h"
 
 namespace hamster::cli {
 
@@ -33,7 +33,7 @@ Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal&
     DeclaredFile out{.source = path == "-" ? "the input" : path};
     TRY_ASSIGN(const std::string bytes,
                runtime::real::read_raw_file(path == "-" ? "/dev/stdin" : path,
-                                            transfer::kMaxDeclarationBytes));
+                                            declaration::kMaxDeclarationBytes));
     const std::filesystem::path folder = std::filesystem::path(path).parent_path();
     const auto read_once = [&](const std::string& reference) -> Result<std::string> {
         if (out.secrets.contains(reference)) return out.secrets[reference];
@@ -41,13 +41,13 @@ Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal&
         if (!base::is_valid_utf8(value)) return fail(Code::kInvalid, reference + " is not UTF-8");
         return out.secrets[reference] = std::move(value);
     };
-    transfer::DeclarationFile file = transfer::read_declaration(bytes, read_once);
+    declaration::DeclarationFile file = declaration::read_declaration(bytes, read_once);
     if (!file.faults.empty()) {
         const Error error = admin::error_of_faults(out.source, std::move(file.faults));
         return fail(error.code, without_controls(error.context));
     }
     out.text = std::move(file.text);
-    out.declaration = std::make_shared<const transfer::Declaration>(std::move(file.declaration));
+    out.declaration = std::make_shared<const declaration::Declaration>(std::move(file.declaration));
     return out;
 }
 

@@ -18,7 +18,7 @@ struct DeclaredFile {
     std::string source;
     std::string text{};
     std::map<std::string, std::string> secrets{};  // by their references
-    std::shared_ptr<const transfer::Declaration> declaration{};
+    std::shared_ptr<const declaration::Declaration> declaration{};
 };
 // "-" is the standard input. The error has all faults, with their lines.
 Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal& terminal);

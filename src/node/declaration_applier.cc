@@ -13,11 +13,11 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "crypto/digest.h"
+#include "declaration/declaration.h"
 #include "meta/schema/site.h"
 #include "meta/view/feed.h"
 #include "meta/view/site.h"
 #include "node/declared_keys.h"
-#include "transfer/declaration/declaration.h"
 
 namespace hamster::node {
 
@@ -42,7 +42,7 @@ std::string mark_of_declared(const Declared& one, const base::NodeId& node) {
     return base::hex_encode(base::as_bytes(digest)) + "\n";
 }
 
-std::string mark_of_unfinished(const transfer::DeclaredBucket& bucket) {
+std::string mark_of_unfinished(const declaration::DeclaredBucket& bucket) {
     return fmt::format("{}{}\n", kUnfinishedBucket, bucket.name);
 }
 
@@ -57,7 +57,7 @@ std::string noted_lines(std::string_view text, std::string_view start, bool begi
 }
 
 // Whether the store had one of these buckets or identities when the node joined.
-Result<bool> was_set_up_before(const base::NodeId& node, const transfer::Declaration& wanted,
+Result<bool> was_set_up_before(const base::NodeId& node, const declaration::Declaration& wanted,
                                const meta::View& view) {
     TRY_ASSIGN(const auto members, view.nodes());
     TRY_ASSIGN(const meta::View::Times times, view.times());
@@ -66,11 +66,11 @@ Result<bool> was_set_up_before(const base::NodeId& node, const transfer::Declara
         if (member.node_id() == node.view() && !member.token_id().empty())
             joined_ms = member.joined_ms();
     }
-    for (const transfer::DeclaredEntity& one : wanted.entities) {
+    for (const declaration::DeclaredEntity& one : wanted.entities) {
         TRY_ASSIGN(const auto stored, view.entity(one.entity.kind(), one.entity.name()));
         if (stored && stored->created_ms() < times.dates.date_of(joined_ms)) return true;
     }
-    for (const transfer::DeclaredBucket& one : wanted.buckets) {
+    for (const declaration::DeclaredBucket& one : wanted.buckets) {
         TRY_ASSIGN(const auto stored, view.bucket(one.name));
         if (stored && stored->created_ms() < joined_ms) return true;
     }
@@ -249,8 +249,8 @@ Task<Result<void>> DeclarationApplier::apply(const Declared* one) {
     co_return noted;
 }
 
-Task<Result<void>> DeclarationApplier::apply_new(transfer::Declaration wanted, const Declared* one,
-                                                 meta::View view) {
+Task<Result<void>> DeclarationApplier::apply_new(declaration::Declaration wanted,
+                                                 const Declared* one, meta::View view) {
     auto work = [&] {
         return SeenKeys(node_->facts.node, marks_)
             .leave_out_revoked(view, *node_->identities, &wanted);
@@ -269,8 +269,8 @@ Task<Result<void>> DeclarationApplier::apply_new(transfer::Declaration wanted, c
     co_return changed;
 }
 
-Task<Result<void>> DeclarationApplier::note_keys(const transfer::Declaration* wanted) {
-    const auto lacks_keys = [](const transfer::DeclaredEntity& one) { return one.keys.empty(); };
+Task<Result<void>> DeclarationApplier::note_keys(const declaration::Declaration* wanted) {
+    const auto lacks_keys = [](const declaration::DeclaredEntity& one) { return one.keys.empty(); };
     if (std::ranges::all_of(wanted->entities, lacks_keys)) co_return Result<void>{};
     const auto viewed = co_await node_->metadata->view();
     if (!viewed) co_return fail(Code::kUnavailable, viewed.error().context);
@@ -308,7 +308,7 @@ Task<Result<void>> DeclarationApplier::note(std::string lines, bool is_last) {
 // Records what is about to change. Otherwise a half-applied declaration would look like an
 // operator's change, after a crash or to the next declaration, and a bucket could stay without its
 // object lock.
-Task<Result<void>> DeclarationApplier::announce(const transfer::Declaration* wanted,
+Task<Result<void>> DeclarationApplier::announce(const declaration::Declaration* wanted,
                                                 std::string source, bool is_new) {
     if (marks_.empty()) co_return Result<void>{};  // all are applied in full
     if (is_new) {
@@ -318,7 +318,7 @@ Task<Result<void>> DeclarationApplier::announce(const transfer::Declaration* wan
         CO_TRY(co_await admin::apply_declaration(&call, wanted, request));
     }
     std::string lines = is_new ? present_marks() : marks_;
-    for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
+    for (const declaration::DeclaredBucket& bucket : wanted->buckets) {
         CO_TRY_ASSIGN(const auto stored, node_->metadata->here().bucket(bucket.name));
         const std::string line = mark_of_unfinished(bucket);
         if (!stored && !marks_.contains(line)) lines += line;
@@ -327,7 +327,7 @@ Task<Result<void>> DeclarationApplier::announce(const transfer::Declaration* wan
     co_return noted;
 }
 
-Task<Result<void>> DeclarationApplier::change(const transfer::Declaration* wanted,
+Task<Result<void>> DeclarationApplier::change(const declaration::Declaration* wanted,
                                               std::string source, bool lists_others) {
     proto::Caller caller;
     caller.set_cause(proto::CAUSE_REQUEST);
@@ -358,11 +358,11 @@ Task<Result<void>> DeclarationApplier::change(const transfer::Declaration* wante
 }
 
 // Whatever differs now was changed on purpose, perhaps in an emergency, so it is only logged.
-Task<Result<void>> DeclarationApplier::revisit(const transfer::Declaration* wanted,
+Task<Result<void>> DeclarationApplier::revisit(const declaration::Declaration* wanted,
                                                std::string source) {
-    for (const transfer::DeclaredBucket& bucket : wanted->buckets) {
+    for (const declaration::DeclaredBucket& bucket : wanted->buckets) {
         if (!marks_.contains(mark_of_unfinished(bucket))) continue;
-        const transfer::Declaration missing{.buckets = {bucket}};
+        const declaration::Declaration missing{.buckets = {bucket}};
         auto made = co_await change(&missing, source, false);
         if (!made && made.error().code != Code::kInvalid) co_return made;
     }

@@ -39,16 +39,16 @@ class DeclarationApplier {
     jobs::Step try_again();
     runtime::Task<Result<void>> apply_all();
     runtime::Task<Result<void>> apply(const Declared* one);
-    runtime::Task<Result<void>> apply_new(transfer::Declaration wanted, const Declared* one,
+    runtime::Task<Result<void>> apply_new(declaration::Declaration wanted, const Declared* one,
                                           meta::View view);
-    runtime::Task<Result<void>> note_keys(const transfer::Declaration* wanted);
-    runtime::Task<Result<void>> announce(const transfer::Declaration* wanted, std::string source,
+    runtime::Task<Result<void>> note_keys(const declaration::Declaration* wanted);
+    runtime::Task<Result<void>> announce(const declaration::Declaration* wanted, std::string source,
                                          bool is_new);
     runtime::Task<Result<void>> note(std::string lines, bool is_last = false);
     [[nodiscard]] std::string present_marks() const;
-    runtime::Task<Result<void>> change(const transfer::Declaration* wanted, std::string source,
+    runtime::Task<Result<void>> change(const declaration::Declaration* wanted, std::string source,
                                        bool lists_others);
-    runtime::Task<Result<void>> revisit(const transfer::Declaration* wanted, std::string source);
+    runtime::Task<Result<void>> revisit(const declaration::Declaration* wanted, std::string source);
     [[nodiscard]] bool is_level_low() const;
     [[nodiscard]] bool is_early() const;
 

@@ -10,7 +10,7 @@
 #include "base/result.h"
 #include "meta/view/view.h"
 
-namespace hamster::transfer {
+namespace hamster::declaration {
 struct Declaration;
 }
 
@@ -21,7 +21,7 @@ struct Declared {
     // Builds the declaration, including its secrets, or returns null if there is nothing to do for
     // this store. Called at each attempt, on the control loop, with a linearizable view that
     // includes the changes of the preceding declarations.
-    std::function<Result<std::shared_ptr<const transfer::Declaration>>(const meta::View&)> make;
+    std::function<Result<std::shared_ptr<const declaration::Declaration>>(const meta::View&)> make;
     // Changes whenever the declaration or one of its secrets does. If this node has applied the
     // same fingerprint at an earlier start, only missing buckets are created, so a restart undoes
     // no change and is never refused. If empty, the declaration is applied in full at each start.

@@ -83,14 +83,14 @@ Result<std::set<std::string>> SeenKeys::set_by_others(const meta::View& view,
     return found;
 }
 
-Result<std::vector<std::string>> SeenKeys::leave_out_revoked(const meta::View& view,
-                                                             const admin::Identities& identities,
-                                                             transfer::Declaration* wanted) const {
+Result<std::vector<std::string>> SeenKeys::leave_out_revoked(
+    const meta::View& view, const admin::Identities& identities,
+    declaration::Declaration* wanted) const {
     std::vector<std::string> ended;
     std::set<std::string> revoked;
     std::set<std::string> unseen;
-    for (transfer::DeclaredEntity& user : wanted->entities) {
-        for (transfer::DeclaredKey& key : user.keys) {
+    for (declaration::DeclaredEntity& user : wanted->entities) {
+        for (declaration::DeclaredKey& key : user.keys) {
             TRY_ASSIGN(const bool is_taken,
                        was_taken_from(view, user.entity.name(), key.access_key_id));
             if (!key.secret) {
@@ -115,7 +115,7 @@ Result<std::vector<std::string>> SeenKeys::leave_out_revoked(const meta::View& v
     }
     TRY_ASSIGN(auto of_others, set_by_others(view, std::move(unseen)));
     revoked.merge(of_others);
-    for (transfer::DeclaredEntity& user : wanted->entities) {
+    for (declaration::DeclaredEntity& user : wanted->entities) {
         std::erase_if(user.keys,
                       [&](const auto& key) { return revoked.contains(key.access_key_id); });
     }
@@ -124,11 +124,11 @@ Result<std::vector<std::string>> SeenKeys::leave_out_revoked(const meta::View& v
 }
 
 Result<std::string> SeenKeys::new_lines(const meta::View& view,
-                                        const transfer::Declaration& wanted) const {
+                                        const declaration::Declaration& wanted) const {
     TRY_ASSIGN(const auto head, meta::feed_head(view));
     std::string lines;
-    for (const transfer::DeclaredEntity& user : wanted.entities) {
-        for (const transfer::DeclaredKey& key : user.keys) {
+    for (const declaration::DeclaredEntity& user : wanted.entities) {
+        for (const declaration::DeclaredKey& key : user.keys) {
             if (!key.secret) continue;
             const std::string mark = mark_of(key.access_key_id, key.secret->value);
             if (marks_.contains(mark)) continue;

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "admin/identities.h"
-#include "transfer/declaration/declaration.h"
+#include "declaration/declaration.h"
 
 namespace hamster::node {
 
@@ -30,11 +30,11 @@ class SeenKeys {
     // access key ids. If the store lacks a key, this may read the whole change feed.
     Result<std::vector<std::string>> leave_out_revoked(const meta::View& view,
                                                        const admin::Identities& identities,
-                                                       transfer::Declaration* wanted) const;
+                                                       declaration::Declaration* wanted) const;
     // Returns lines for node.applied for the pairs of `wanted` that have none yet. `view` must be
     // from after `wanted` was applied.
     [[nodiscard]] Result<std::string> new_lines(const meta::View& view,
-                                                const transfer::Declaration& wanted) const;
+                                                const declaration::Declaration& wanted) const;
 
   private:
     [[nodiscard]] std::string mark_of(const std::string& id, const std::string& secret) const;

@@ -52,7 +52,7 @@ Front::Front(runtime::World* world, objects::Service* objects, const s3::Setting
 
 void Front::serve_first_site(transfer::Context transfers) {
     transfers.world = world_;
-    site_desk_ = std::make_unique<transfer::SiteServer>(std::move(transfers));
+    site_desk_ = std::make_unique<sites::SiteServer>(std::move(transfers));
     context_.site = site_desk_.get();
 }
 

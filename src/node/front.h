@@ -19,7 +19,7 @@
 #include "runtime/world.h"
 #include "s3/front/context.h"
 #include "s3/front/server.h"
-#include "transfer/site/site_server.h"
+#include "sites/site_server.h"
 
 namespace hamster::node {
 
@@ -60,7 +60,7 @@ class Front {
     s3::Context context_;
     admin::Credentials credentials_;
     iam::Service iam_;
-    std::unique_ptr<transfer::SiteServer> site_desk_;
+    std::unique_ptr<sites::SiteServer> site_desk_;
     std::unique_ptr<console::Endpoint> endpoint_;
     std::unique_ptr<mcadmin::Endpoint> mc_endpoint_;
     s3::Server server_;

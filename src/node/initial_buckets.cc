@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "base/log.h"
+#include "declaration/declaration.h"
 #include "node/declared.h"
 #include "s3/ops/bucket/create_bucket.h"
-#include "transfer/declaration/declaration.h"
 
 namespace hamster::node {
 
@@ -22,7 +22,7 @@ bool is_declared_bucket(const Options& options, const meta::View& view, const st
     return std::ranges::any_of(options.declared, [&](const auto& one) {
         const auto wanted = one->make(view).value_or(nullptr);
         return wanted &&
-               std::ranges::contains(wanted->buckets, name, &transfer::DeclaredBucket::name);
+               std::ranges::contains(wanted->buckets, name, &declaration::DeclaredBucket::name);
     });
 }
 

@@ -51,11 +51,11 @@
 #include "node/spares.h"
 #include "node/startup_wait.h"
 #include "node/stop_check.h"
+#include "node/transfer_jobs.h"
 #include "node/upkeep.h"
 #include "objects/data_path.h"
 #include "reconcile/losses/risk_survey.h"
 #include "reconcile/reconciler.h"
-#include "transfer/jobs.h"
 
 namespace hamster::node {
 
@@ -180,7 +180,7 @@ class NodeImpl final : public Node {
     std::unique_ptr<objects::DataPath> data_path_;
     std::unique_ptr<reconcile::Reconciler> reconciler_;
     std::unique_ptr<feed::FeedConsumers> feed_;
-    std::unique_ptr<transfer::Jobs> transfers_;
+    std::unique_ptr<TransferJobs> transfers_;
     std::unique_ptr<NodeDisks> disks_;
     std::unique_ptr<admin::AlarmMonitor> alarms_;
     std::unique_ptr<runtime::TlsServer> tls_;
@@ -516,7 +516,7 @@ void NodeImpl::open_transfers() {
     const auto is_root_key = [root = root_.pairs()](const std::string& id) {
         return std::ranges::count(*root->all(), id, &admin::RootCredential::access_key_id) > 0;
     };
-    transfers_ = std::make_unique<transfer::Jobs>(
+    transfers_ = std::make_unique<TransferJobs>(
         control_, &runner_,
         transfer::Context{.world = io_.empty() ? control_ : io_.back(),
                           .metadata = group_.get(),
@@ -533,7 +533,7 @@ void NodeImpl::open_transfers() {
                           .survey_risks = survey_risks,
                           .egress_gate = copy_guard_.egress_gate(),
                           .is_root_key = is_root_key});
-    backend_.transfers = transfers_.get();
+    backend_.transfers = &transfers_->context_for_admin();
 }
 
 void NodeImpl::open_recorder() {

@@ -9,7 +9,7 @@
 #include "admin/backend.h"
 #include "admin/ops/status.h"
 #include "base/log.h"
-#include "transfer/site/pairing_status.h"
+#include "sites/pairing_status.h"
 
 namespace hamster::admin {
 
@@ -61,7 +61,7 @@ void show_unreadable_to_site(Backend* node) {
     if (counts == nullptr || (!meta::is_second_site(site) && site.former().empty())) return;
     // While shards move, the counts assume the worst.
     if (counts->is_worst_case() && view.layout().value_or(proto::Layout()).unsettled() > 0) return;
-    transfer::unreadable_at_site(node->metrics)
+    sites::unreadable_at_site(node->metrics)
         .set(static_cast<std::int64_t>(counts->unreadable().blobs()));
 }
 

@@ -10,11 +10,11 @@
 #include "admin/dispatch.h"
 #include "admin/ops/metadata_calls.h"
 #include "base/units.h"
+#include "declaration/public_folders.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site_versions.h"
 #include "meta/view/site.h"
 #include "s3/ops/bucket/bucket_website.h"
-#include "transfer/declaration/public_folders.h"
 
 namespace hamster::admin {
 
@@ -94,8 +94,8 @@ Result<Bucket> load(const meta::View& view, const std::string& name) {
     return bucket;
 }
 
-Result<transfer::PublicObjects> policy_of(const Bucket& bucket) {
-    return transfer::public_objects_in(bucket.row.name(), bucket.policy.policy().document());
+Result<declaration::PublicObjects> policy_of(const Bucket& bucket) {
+    return declaration::public_objects_in(bucket.row.name(), bucket.policy.policy().document());
 }
 
 bool is_single_page(const proto::Website& site) {
@@ -133,7 +133,7 @@ bool allows_without_key(const access::Policy& policy) {
 // While the policy has one public statement, Block Public Access refuses all anonymous callers.
 // Removing the block or that statement could therefore activate other grants, which this checks
 // for.
-Result<void> check_wakes_nothing(const Bucket& bucket, const transfer::PublicObjects& policy) {
+Result<void> check_wakes_nothing(const Bucket& bucket, const declaration::PublicObjects& policy) {
     if (!bucket.is_restricted() || !policy.has_it || access::is_public(policy.others)) return {};
     if (bucket.heeds_public_acls()) {
         return fail(Code::kPrecondition,
@@ -147,7 +147,7 @@ Result<void> check_wakes_nothing(const Bucket& bucket, const transfer::PublicObj
 }
 
 Result<void> check_can_open(const meta::View& view, const Bucket& bucket,
-                            const transfer::PublicObjects& policy) {
+                            const declaration::PublicObjects& policy) {
     TRY_ASSIGN(const proto::Level level, view.level());
     if (level.level() < meta::kWebsitesFrom) {
         return fail(Code::kPrecondition,
@@ -194,7 +194,7 @@ Result<void> plan_on(const meta::View& view, const PublishRequest& request, Plan
             "The website shows {} for a folder, and {} for a missing page.", site.index(),
             site.error_key().empty() ? "a plain error" : site.error_key()));
     }
-    if (opens && plan->set_block(transfer::allowing_public_policy(bucket.block)))
+    if (opens && plan->set_block(declaration::allowing_public_policy(bucket.block)))
         plan->changes.emplace_back("Block Public Access allows public policies in this bucket.");
     plan->set_policy(policy.with);
     return {};

@@ -10,8 +10,8 @@
 #include "base/log.h"
 #include "cli/minio/variables.h"
 #include "cli/text/shown_text.h"
+#include "declaration/declaration.h"
 #include "s3/front/bucket_name.h"
-#include "transfer/declaration/declaration.h"
 
 namespace hamster::cli::minio {
 
@@ -32,8 +32,8 @@ std::string anonymous_policy(const std::string& bucket, bool reads, bool writes)
                        statement(on_bucket, bucket), statement(on_objects, bucket + "/*"));
 }
 
-Result<transfer::DeclaredBucket> default_bucket(const std::string& item) {
-    transfer::DeclaredBucket bucket{.name = item.substr(0, item.find(':'))};
+Result<declaration::DeclaredBucket> default_bucket(const std::string& item) {
+    declaration::DeclaredBucket bucket{.name = item.substr(0, item.find(':'))};
     const std::string word = item.substr(std::min(bucket.name.size() + 1, item.size()));
     const bool reads = word == "public" || word == "download";
     const bool writes = word == "public" || word == "upload";
@@ -56,7 +56,7 @@ Result<transfer::DeclaredBucket> default_bucket(const std::string& item) {
 }
 
 Result<void> warn_if_other(const meta::View& view, const proto::Bucket& bucket,
-                           const transfer::DeclaredBucket& wanted) {
+                           const declaration::DeclaredBucket& wanted) {
     const auto id = base::BucketId::from_bytes(bucket.bucket_id()).value_or(base::BucketId());
     TRY_ASSIGN(const auto policy, view.setting(id, proto::BucketSetting::kPolicy));
     if (wanted.settings.empty()) {
@@ -78,19 +78,19 @@ Result<void> warn_if_other(const meta::View& view, const proto::Bucket& bucket,
 }  // namespace
 
 Result<node::Declared> default_buckets(const std::string& list) {
-    std::vector<transfer::DeclaredBucket> buckets;
+    std::vector<declaration::DeclaredBucket> buckets;
     std::set<std::string> names;
     for (const std::string& item : items_of(list, ",; \t\n")) {
-        TRY_ASSIGN(transfer::DeclaredBucket bucket, default_bucket(item));
+        TRY_ASSIGN(declaration::DeclaredBucket bucket, default_bucket(item));
         if (names.insert(bucket.name).second) buckets.push_back(std::move(bucket));
     }
     // A try that fails may have made a bucket, but not its policy.
     const auto missed = std::make_shared<std::set<std::string>>();
     const auto make =
-        [buckets,
-         missed](const meta::View& view) -> Result<std::shared_ptr<const transfer::Declaration>> {
-        auto declaration = std::make_shared<transfer::Declaration>();
-        for (const transfer::DeclaredBucket& bucket : buckets) {
+        [buckets, missed](
+            const meta::View& view) -> Result<std::shared_ptr<const declaration::Declaration>> {
+        auto declaration = std::make_shared<declaration::Declaration>();
+        for (const declaration::DeclaredBucket& bucket : buckets) {
             TRY_ASSIGN(const auto found, view.bucket(bucket.name));
             if (!found) missed->insert(bucket.name);
             if (missed->contains(bucket.name)) {

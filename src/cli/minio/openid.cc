@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "base/log.h"
+#include "declaration/declaration.h"
 #include "iam/token_rules.h"
 #include "runtime/real/loops.h"
-#include "transfer/declaration/declaration.h"
 
 namespace hamster::cli::minio {
 
@@ -27,14 +27,14 @@ std::string likely_issuer(const OpenIdClient& client) {
 
 // The first client of a provider is the one that signs people in to the console.
 Result<void> add_client(const OpenIdClient& client, const std::string& issuer,
-                        transfer::DeclaredEntity* declared) {
+                        declaration::DeclaredEntity* declared) {
     proto::Entity& provider = declared->entity;
     if (!provider.has_sign_in()) {
         provider.set_kind(proto::Entity::PROVIDER);
         provider.set_description(std::string(kMadeByVariables) + client.config_url);
         provider.set_is_approved(true);
         *provider.mutable_sign_in() = client.sign_in;
-        declared->client_secret = transfer::DeclaredSecret{.value = client.secret};
+        declared->client_secret = declaration::DeclaredSecret{.value = client.secret};
     }
     *provider.add_token_rules() = client.rule;
     auto done = iam::set_issuer(&provider, issuer);
@@ -110,10 +110,10 @@ runtime::Task<int> ask_providers(runtime::World* world, const iam::Fetch* fetch,
     co_return kExitOk;
 }
 
-Result<std::shared_ptr<const transfer::Declaration>> declare_providers(
+Result<std::shared_ptr<const declaration::Declaration>> declare_providers(
     const std::vector<OpenIdClient>& clients, const std::vector<proto::Entity>& stored) {
     using proto::Entity;
-    std::map<std::string, transfer::DeclaredEntity> by_issuer;
+    std::map<std::string, declaration::DeclaredEntity> by_issuer;
     for (const OpenIdClient& client : clients) {
         std::string issuer = client.issuer;
         for (const Entity& old : stored) {
@@ -134,7 +134,7 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_providers(
         provider.set_issuer(old.issuer());
     }
     if (by_issuer.empty()) return nullptr;
-    auto declaration = std::make_shared<transfer::Declaration>();
+    auto declaration = std::make_shared<declaration::Declaration>();
     for (auto& [issuer, provider] : by_issuer) {
         for (const int field : {Entity::kIssuerFieldNumber, Entity::kDescriptionFieldNumber,
                                 Entity::kSignInFieldNumber, Entity::kTokenRulesFieldNumber}) {

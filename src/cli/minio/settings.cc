@@ -12,6 +12,7 @@
 #include "cli/config/sources.h"
 #include "cli/minio/default_buckets.h"
 #include "cli/minio/protections.h"
+#include "declaration/declaration.h"
 #include "feed/webhooks/address.h"
 #include "feed/webhooks/authentication.h"
 #include "http/url.h"
@@ -20,15 +21,14 @@
 #include "meta/view/feed_targets.h"
 #include "node/declared.h"
 #include "s3/front/address.h"
-#include "transfer/declaration/declaration.h"
 
 namespace hamster::cli::minio {
 
 namespace {
 
 void declare(const std::string& source, const std::string& values,
-             transfer::Declaration declaration, MinioSettings* minio_settings) {
-    const auto kept = std::make_shared<const transfer::Declaration>(std::move(declaration));
+             declaration::Declaration declaration, MinioSettings* minio_settings) {
+    const auto kept = std::make_shared<const declaration::Declaration>(std::move(declaration));
     minio_settings->declared.push_back(std::make_shared<const node::Declared>(
         node::Declared{.source = source,
                        .make = [kept](const meta::View&) { return kept; },
@@ -69,7 +69,7 @@ Result<void> read_origins(Variables* variables, MinioSettings* minio_settings) {
     const std::string name = "MINIO_API_CORS_ALLOW_ORIGIN";
     const std::string origins = variables->take(name);
     if (origins.empty()) return {};
-    transfer::Declaration declaration;
+    declaration::Declaration declaration;
     const auto set = meta::set_cors_origins(origins, &declaration.cluster.settings);
     if (!set) return fail(set.error(), name);
     declaration.cluster.named[proto::ClusterSettings::kCorsOriginsFieldNumber] = 0;
@@ -106,8 +106,8 @@ Result<std::string> named_master_key(Variables* variables) {
 
 // The nodes of an older cluster get the key one after the other. Until all have it, no named key
 // can be made, and the first must be ready all the same.
-Result<std::shared_ptr<const transfer::Declaration>> declare_key_name(const std::string& name,
-                                                                      const meta::View& view) {
+Result<std::shared_ptr<const declaration::Declaration>> declare_key_name(const std::string& name,
+                                                                         const meta::View& view) {
     TRY_ASSIGN(const auto keys, view.master_keys());
     TRY_ASSIGN(const auto nodes, view.nodes());
     bool all_have_it = nodes.size() <= 1;
@@ -116,8 +116,8 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_key_name(const std:
         for (const auto& version : key.versions()) all_have_it |= !version.outside().empty();
     }
     if (all_have_it) {
-        return std::make_shared<transfer::Declaration>(
-            transfer::Declaration{.master_keys = {{.name = name}}});
+        return std::make_shared<declaration::Declaration>(
+            declaration::Declaration{.master_keys = {{.name = name}}});
     }
     LOG_WARN("cli", "MINIO_KMS_SECRET_KEY: once all nodes have it, run `hamster kms key create {}`",
              name);
@@ -125,7 +125,7 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_key_name(const std:
 }
 
 // A node with a master key encrypts all new objects, except after `hamster encrypt -off`.
-Result<std::shared_ptr<const transfer::Declaration>> declare_encryption(const meta::View& view) {
+Result<std::shared_ptr<const declaration::Declaration>> declare_encryption(const meta::View& view) {
     TRY_ASSIGN(const auto rule, view.encryption());
     if (!rule || rule->is_on()) return nullptr;
     TRY_ASSIGN(const auto own, view.master_key(""));
@@ -136,7 +136,7 @@ Result<std::shared_ptr<const transfer::Declaration>> declare_encryption(const me
                  "`hamster encrypt`");
         return nullptr;
     }
-    auto declaration = std::make_shared<transfer::Declaration>();
+    auto declaration = std::make_shared<declaration::Declaration>();
     declaration->cluster.encrypts_all = true;
     return declaration;
 }
@@ -175,7 +175,7 @@ Result<void> read_encryption(Variables* variables, const Args& ours,
 }
 
 // To remove it would lose the events that wait.
-Result<std::shared_ptr<const transfer::Declaration>> warn_of_stored_webhook(
+Result<std::shared_ptr<const declaration::Declaration>> warn_of_stored_webhook(
     const std::string& name, const meta::View& view) {
     TRY_ASSIGN(const auto stored, meta::feed_target(view, name));
     if (stored) {
@@ -216,10 +216,11 @@ Result<void> read_webhook(Variables* variables, const std::string& ending,
     }
     variables->take(name_of("QUEUE_DIR"));  // events always wait on disk
     variables->take(name_of("COMMENT"));
-    const transfer::DeclaredWebhook webhook{.name = name,
-                                            .url = transfer::DeclaredSecret{.value = url},
-                                            .dialect = "minio",
-                                            .token = transfer::DeclaredSecret{.value = token}};
+    const declaration::DeclaredWebhook webhook{
+        .name = name,
+        .url = declaration::DeclaredSecret{.value = url},
+        .dialect = "minio",
+        .token = declaration::DeclaredSecret{.value = token}};
     declare(name_of("ENDPOINT"), url + " " + token, {.webhooks = {webhook}}, minio_settings);
     return {};
 }

@@ -5,7 +5,7 @@
 
 #include "cli/control_client.h"
 #include "cli/verbs.h"
-#include "transfer/declaration/file.h"
+#include "declaration/file.h"
 
 namespace hamster::cli {
 
@@ -21,7 +21,7 @@ int run_declaration_export(const Args& args, Terminal& terminal) {
 }
 
 int run_declaration_schema(const Args& /*args*/, Terminal& terminal) {
-    terminal.out << transfer::declaration_schema() << "\n";
+    terminal.out << declaration::declaration_schema() << "\n";
     return kExitOk;
 }
 

@@ -14,10 +14,10 @@
 #include "admin/ops/encryption.h"
 #include "admin/ops/master_keys.h"
 #include "base/display_escape.h"
+#include "declaration/file.h"
 #include "iam/privilege_escalation.h"
 #include "iam/stops.h"
 #include "s3/front/change_log.h"
-#include "transfer/declaration/file.h"
 
 namespace hamster::admin {
 
@@ -130,8 +130,9 @@ class ResourceApplier {
 }  // namespace
 }  // namespace declare
 
-Error error_of_faults(const std::string& source, std::vector<transfer::DeclarationFault> faults) {
-    std::ranges::stable_sort(faults, {}, &transfer::DeclarationFault::line);
+Error error_of_faults(const std::string& source,
+                      std::vector<declaration::DeclarationFault> faults) {
+    std::ranges::stable_sort(faults, {}, &declaration::DeclarationFault::line);
     std::string text = fmt::format("{} is refused, and nothing has changed:", source);
     for (std::size_t i = 0; i < std::min(faults.size(), declare::kMostFaultsShown); ++i) {
         text += faults[i].line == 0 ? "\n  " : fmt::format("\n  line {}: ", faults[i].line);
@@ -144,7 +145,7 @@ Error error_of_faults(const std::string& source, std::vector<transfer::Declarati
 }
 
 Task<Result<AppliedDeclaration>> apply_declaration(WholeNodeCall* node,
-                                                   const transfer::Declaration* declaration,
+                                                   const declaration::Declaration* declaration,
                                                    ApplyRequest request) {
     CO_TRY_ASSIGN(auto viewed, co_await node->metadata->view());
     declare::PlanContext at{node->whole,    declaration,   std::move(viewed),
@@ -189,12 +190,12 @@ Task<Result<AppliedDeclaration>> apply_file(WholeNodeCall* node, ApplyRequest re
     request.source =
         request.source.empty() ? "the declaration" : base::escape_for_display(request.source);
     // The node's own files and variables are never read for a caller.
-    const transfer::ReferenceReader sent = [&](const std::string& name) -> Result<std::string> {
-        if (const auto* const value = transfer::found_in(request.secrets, name)) return *value;
+    const declaration::ReferenceReader sent = [&](const std::string& name) -> Result<std::string> {
+        if (const auto* const value = sites::found_in(request.secrets, name)) return *value;
         return fail(Code::kInvalid, fmt::format(R"("secrets" lacks {})", name));
     };
-    auto work = [&] { return transfer::read_declaration(request.text, sent); };
-    const transfer::DeclarationFile file =
+    auto work = [&] { return declaration::read_declaration(request.text, sent); };
+    const declaration::DeclarationFile file =
         co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
     if (!file.faults.empty())
         co_return std::unexpected(error_of_faults(request.source, file.faults));

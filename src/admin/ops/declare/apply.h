@@ -15,10 +15,10 @@
 
 #include "admin/operation.h"
 
-namespace hamster::transfer {
+namespace hamster::declaration {
 struct Declaration;
 struct DeclarationFault;
-}  // namespace hamster::transfer
+}  // namespace hamster::declaration
 
 namespace hamster::admin {
 
@@ -86,10 +86,10 @@ runtime::Task<Result<AppliedDeclaration>> apply_file(WholeNodeCall* node, ApplyR
 // `text` means that a node applies it at its start. Fails with `kInvalid` if the declaration is
 // refused; nothing has changed then. `declaration` must outlive the task.
 runtime::Task<Result<AppliedDeclaration>> apply_declaration(
-    WholeNodeCall* node, const transfer::Declaration* declaration, ApplyRequest request);
+    WholeNodeCall* node, const declaration::Declaration* declaration, ApplyRequest request);
 
 // Returns a `kInvalid` error with one line for each fault.
-Error error_of_faults(const std::string& source, std::vector<transfer::DeclarationFault> faults);
+Error error_of_faults(const std::string& source, std::vector<declaration::DeclarationFault> faults);
 
 std::vector<Operation> apply_operations();
 

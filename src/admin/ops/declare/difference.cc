@@ -4,16 +4,16 @@
 #include <cstdint>
 #include <ranges>
 
-#include "transfer/declaration/file.h"
-#include "transfer/declaration/yaml_tree.h"
-#include "transfer/site/description_text.h"
+#include "declaration/file.h"
+#include "declaration/yaml_tree.h"
+#include "sites/description_text.h"
 
 namespace hamster::admin::declare {
 
 namespace {
 
 using Lines = std::vector<std::string_view>;
-using transfer::Declaration;
+using declaration::Declaration;
 
 // Pairs of lines. Beyond that, all between the first and the last change counts as changed.
 constexpr std::size_t kMostCompared = 4U << 20U;
@@ -34,7 +34,7 @@ std::size_t depth_of(std::string_view line) {
 
 // Only what is indented so far, and without that.
 std::string text_below(const Declaration& one, std::size_t depth) {
-    const std::string whole = transfer::declaration_text(one);
+    const std::string whole = declaration::declaration_text(one);
     std::string text;
     for (const std::string_view line : lines_in(whole)) {
         if (line.size() > depth && depth_of(line) >= depth) text.append(line.substr(depth)) += '\n';
@@ -80,13 +80,13 @@ std::vector<std::pair<char, std::string_view>> aligned(const Lines& old, const L
 
 std::vector<std::string> fields_of_thing(const std::string& kind, std::string_view text) {
     const bool is_key = kind == "key";
-    const auto tree = transfer::parse_yaml(is_key ? text.substr(text.find('\n') + 1) : text);
+    const auto tree = declaration::parse_yaml(is_key ? text.substr(text.find('\n') + 1) : text);
     std::vector<std::string> names;
     if (!tree) return names;
-    const transfer::Yaml* const keys = tree->find("keys");
-    const transfer::Yaml& map = keys != nullptr && !keys->items.empty() ? keys->items[0] : *tree;
+    const declaration::Yaml* const keys = tree->find("keys");
+    const declaration::Yaml& map = keys != nullptr && !keys->items.empty() ? keys->items[0] : *tree;
     names.reserve(map.items.size());
-    for (const transfer::Yaml& member : map.items) names.push_back(member.name);
+    for (const declaration::Yaml& member : map.items) names.push_back(member.name);
     return names;
 }
 
@@ -103,14 +103,14 @@ std::map<ResourceName, std::string> texts_of_resources(const Declaration& all) {
         texts[{"remote", one.name}] = text_below({.remotes = {one}}, 4);
     for (const auto& one : all.buckets)
         texts[{"bucket", one.name}] = text_below({.buckets = {one}}, 4);
-    for (transfer::DeclaredEntity one : all.entities) {
-        for (transfer::DeclaredKey& key : std::exchange(one.keys, {})) {
+    for (declaration::DeclaredEntity one : all.entities) {
+        for (declaration::DeclaredKey& key : std::exchange(one.keys, {})) {
             key.secret.reset();
-            const transfer::DeclaredEntity holder{.entity = one.entity, .keys = {key}};
+            const declaration::DeclaredEntity holder{.entity = one.entity, .keys = {key}};
             texts[{"key", key.access_key_id}] =
                 "user: " + one.entity.name() + "\n" + text_below({.entities = {holder}}, 4);
         }
-        texts[{transfer::kind_word(one.entity), one.entity.name()}] =
+        texts[{sites::kind_word(one.entity), one.entity.name()}] =
             text_below({.entities = {one}}, 4);
     }
     return texts;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "transfer/declaration/declaration.h"
+#include "declaration/declaration.h"
 
 namespace hamster::admin::declare {
 
@@ -17,7 +17,7 @@ namespace hamster::admin::declare {
 using ResourceName = std::pair<std::string, std::string>;
 
 // Returns for each resource the YAML below its name.
-std::map<ResourceName, std::string> texts_of_resources(const transfer::Declaration& all);
+std::map<ResourceName, std::string> texts_of_resources(const declaration::Declaration& all);
 
 // Returns the fields that a resource has in the store but that the file does not mention. `stored`
 // and `declared` are texts from texts_of_resources().

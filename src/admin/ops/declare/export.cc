@@ -12,10 +12,10 @@
 #include "admin/ops/metadata_calls.h"
 #include "base/encoding.h"
 #include "crypto/digest.h"
+#include "declaration/file.h"
+#include "declaration/of_store.h"
 #include "iam/privilege_escalation.h"
 #include "meta/apply/dry_run.h"
-#include "transfer/declaration/file.h"
-#include "transfer/declaration/of_store.h"
 
 namespace hamster::admin {
 
@@ -39,9 +39,9 @@ Result<std::string> secret_for_trial(const std::string& reference) {
 
 // People learn it now, and not when the old store is gone. So the export is tried on a new store.
 Result<std::vector<std::string>> obstacles_to(Backend* node, const std::string& text) {
-    const transfer::DeclarationFile file = transfer::read_declaration(text, secret_for_trial);
-    std::vector<transfer::DeclarationFault> plain = file.faults;
-    std::vector<transfer::DeclarationFault> forced = file.faults;
+    const declaration::DeclarationFile file = declaration::read_declaration(text, secret_for_trial);
+    std::vector<declaration::DeclarationFault> plain = file.faults;
+    std::vector<declaration::DeclarationFault> forced = file.faults;
     if (file.faults.empty()) {
         TRY_ASSIGN(meta::View view, meta::view_of_new_store(node->metadata->stamp_now()));
         declare::PlanContext at{node, &file.declaration, std::move(view), nullptr, false, 0};
@@ -55,10 +55,10 @@ Result<std::vector<std::string>> obstacles_to(Backend* node, const std::string& 
         }
     }
     std::vector<std::string> warnings;
-    for (const transfer::DeclarationFault& fault : plain) {
+    for (const declaration::DeclarationFault& fault : plain) {
         if (warnings.size() == kMostExportWarnings) break;
         const bool stays =
-            std::ranges::contains(forced, fault.line, &transfer::DeclarationFault::line);
+            std::ranges::contains(forced, fault.line, &declaration::DeclarationFault::line);
         warnings.push_back(fmt::format("a new store {} line {}{}: {}", stays ? "refuses" : "takes",
                                        fault.line, stays ? "" : " only with -force", fault.text));
     }
@@ -79,9 +79,9 @@ runtime::Task<Result<ExportedDeclaration>> export_declaration(WholeNodeCall* nod
     std::function<Result<ExportedDeclaration>(const meta::View&)> read =
         [whole = node->whole](const meta::View& view) -> Result<ExportedDeclaration> {
         TRY_ASSIGN(auto declaration,
-                   transfer::declaration_of(view, *whole->identities->key_maker().secrets));
-        TRY(transfer::leave_out_dead_references(view, &declaration));
-        ExportedDeclaration file{kHeadOfDeclaration + transfer::declaration_text(declaration)};
+                   declaration::declaration_of(view, *whole->identities->key_maker().secrets));
+        TRY(declaration::leave_out_dead_references(view, &declaration));
+        ExportedDeclaration file{kHeadOfDeclaration + declaration::declaration_text(declaration)};
         TRY_ASSIGN(file.warnings, obstacles_to(whole, file.text));
         return file;
     };

@@ -8,19 +8,19 @@
 
 #include "access/mistakes.h"
 #include "admin/backend.h"
-#include "transfer/site/description_steps.h"
+#include "sites/description_steps.h"
 
 namespace hamster::admin::declare {
 
 Result<DeclarationIndex> DeclarationIndex::of(const meta::View& view,
-                                              const transfer::Declaration& declaration) {
+                                              const declaration::Declaration& declaration) {
     DeclarationIndex survey;
     TRY_ASSIGN(survey.grants, iam::GrantIndex::of(view));
-    for (const transfer::DeclaredBucket& bucket : declaration.buckets) {
+    for (const declaration::DeclaredBucket& bucket : declaration.buckets) {
         if (bucket.settings.contains(proto::BucketSetting::kPolicy))
             survey.own_policies.insert("bucket " + bucket.name);
     }
-    for (const transfer::DeclaredEntity& role : declaration.entities) {
+    for (const declaration::DeclaredEntity& role : declaration.entities) {
         if (role.named.contains(proto::Entity::kTrustPolicyFieldNumber))
             survey.own_policies.insert("role " + role.entity.name());
     }
@@ -44,10 +44,10 @@ iam::Outcome<> PlanContext::check_mistakes(std::string_view document, access::Po
     return object(std::move(why), WarnOnly::kAtStart);
 }
 
-std::vector<proto::Command> PlanContext::commands(const transfer::Description& now,
-                                                  const transfer::Description& goal) const {
+std::vector<proto::Command> PlanContext::commands(const sites::Description& now,
+                                                  const sites::Description& goal) const {
     std::vector<proto::Command> all;
-    for (auto& step : transfer::steps_between(now, goal, node->identities->key_maker())) {
+    for (auto& step : sites::steps_between(now, goal, node->identities->key_maker())) {
         all.push_back(std::move(step.command));
     }
     return all;

@@ -19,11 +19,11 @@
 
 #include "access/policy.h"
 #include "admin/operation.h"
+#include "declaration/declaration.h"
 #include "iam/fault.h"
 #include "iam/stale_grants.h"
 #include "meta/view/view.h"
-#include "transfer/declaration/declaration.h"
-#include "transfer/site/description.h"
+#include "sites/description.h"
 
 namespace hamster::admin::declare {
 
@@ -35,13 +35,13 @@ struct DeclarationIndex {
     std::set<std::string> own_policies;
 
     static Result<DeclarationIndex> of(const meta::View& view,
-                                       const transfer::Declaration& declaration);
+                                       const declaration::Declaration& declaration);
 };
 
 // The inputs and the collected warnings of one attempt to plan a resource's command.
 struct PlanContext {
     Backend* node;
-    const transfer::Declaration* declaration;
+    const declaration::Declaration* declaration;
     meta::View view;
     Caller caller;
     bool is_forced;  // -force: stored data may be deleted, and revoked key pairs may come back
@@ -63,8 +63,8 @@ struct PlanContext {
     iam::Outcome<> check_mistakes(std::string_view document, access::PolicyKind kind);
 
     // Returns the commands that turn `now` into `goal`.
-    [[nodiscard]] std::vector<proto::Command> commands(const transfer::Description& now,
-                                                       const transfer::Description& goal) const;
+    [[nodiscard]] std::vector<proto::Command> commands(const sites::Description& now,
+                                                       const sites::Description& goal) const;
     // As iam::new_principal_in(): finds a new identity that could inherit the grants of an earlier
     // one with its name. Grants in the declaration's own policies are intended, and are kept.
     [[nodiscard]] Result<std::optional<iam::NewPrincipal>> new_principal_in(
@@ -75,15 +75,15 @@ struct PlanContext {
 // to a ChangeAccess. Of a PutMasterKey, only the name is used.
 using Next = iam::Outcome<proto::Command>;
 
-Next next_command(PlanContext& at, const transfer::DeclaredCluster& wanted);
-Next next_command(PlanContext& at, const transfer::DeclaredMasterKey& wanted);
-Next next_command(PlanContext& at, const transfer::DeclaredWebhook& wanted);
-Next next_command(PlanContext& at, const transfer::DeclaredRemote& wanted);
-Next next_command(PlanContext& at, const transfer::DeclaredEntity& wanted);
-Next next_command(PlanContext& at, const std::string& user, const transfer::DeclaredKey& wanted);
-Next next_command(PlanContext& at, const transfer::DeclaredBucket& wanted);
+Next next_command(PlanContext& at, const declaration::DeclaredCluster& wanted);
+Next next_command(PlanContext& at, const declaration::DeclaredMasterKey& wanted);
+Next next_command(PlanContext& at, const declaration::DeclaredWebhook& wanted);
+Next next_command(PlanContext& at, const declaration::DeclaredRemote& wanted);
+Next next_command(PlanContext& at, const declaration::DeclaredEntity& wanted);
+Next next_command(PlanContext& at, const std::string& user, const declaration::DeclaredKey& wanted);
+Next next_command(PlanContext& at, const declaration::DeclaredBucket& wanted);
 // Checks whom a role trusts. Call it when all entities exist, because roles may trust each other.
-iam::Outcome<> check_trusted(PlanContext& at, const transfer::DeclaredEntity& role);
+iam::Outcome<> check_trusted(PlanContext& at, const declaration::DeclaredEntity& role);
 
 std::unexpected<iam::Fault> invalid_input(std::string why);
 // Also resolves the name "root".

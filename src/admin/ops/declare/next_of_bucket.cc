@@ -8,6 +8,8 @@
 #include "admin/backend.h"
 #include "admin/ops/declare/next_command.h"
 #include "admin/ops/declare/safeguards.h"
+#include "declaration/file.h"
+#include "declaration/public_folders.h"
 #include "feed/feed_consumers.h"
 #include "meta/feed/values.h"
 #include "meta/schema/cluster_settings.h"
@@ -21,25 +23,23 @@
 #include "s3/ops/bucket/bucket_policy.h"
 #include "s3/ops/bucket/setting_sizes.h"
 #include "s3/ops/encryption.h"
-#include "transfer/declaration/file.h"
-#include "transfer/declaration/public_folders.h"
 
 namespace hamster::admin::declare {
 
 namespace {
 
+using declaration::DeclaredBucket;
 using iam::Outcome;
 using proto::BucketSetting;
 using proto::DescribedBucket;
-using transfer::DeclaredBucket;
-using transfer::setting_in;
-using transfer::SettingKind;
+using sites::setting_in;
+using sites::SettingKind;
 
 // What the names of events mean depends on the dialect of the webhook, which may have changed.
 bool mean_the_same(const BucketSetting& a, const BucketSetting& b) {
     if (a.has_policy() && is_same_json(a.policy().document(), b.policy().document())) return true;
     const auto types = &proto::Notifications::Rule::types;
-    return transfer::is_written_alike(a, b) &&
+    return declaration::is_written_alike(a, b) &&
            std::ranges::equal(a.notifications().rules(), b.notifications().rules(), {}, types,
                               types);
 }
@@ -97,7 +97,7 @@ class BucketGoal {
         TRY_ASSIGN(const auto stored, at_->view.bucket(wanted_.name));
         TRY(stored ? load(*stored) : begin());
         const std::optional<std::vector<std::string>> folders = wanted_.public_folders;
-        TRY(transfer::fold_public_folders(&wanted_, now_));
+        TRY(declaration::fold_public_folders(&wanted_, now_));
         goal_ = now_;
         if (wanted_.quota) *goal_.mutable_quota() = *wanted_.quota;
         TRY(set_lock());
@@ -106,12 +106,11 @@ class BucketGoal {
             at_->line = declared.line;
             TRY_ASSIGN(BucketSetting setting, resolved(*at_, declared.value));
             if (mean_the_same(setting_in(now_, kind), setting)) continue;
-            transfer::set_setting(&goal_, kind, std::move(setting));
+            sites::set_setting(&goal_, kind, std::move(setting));
         }
         for (const auto& [kind, declared] : wanted_.settings) {
             at_->line = declared.line;
-            const bool changes =
-                !transfer::are_alike(setting_in(now_, kind), setting_in(goal_, kind));
+            const bool changes = !sites::are_alike(setting_in(now_, kind), setting_in(goal_, kind));
             if (changes) {
                 TRY(check_change(kind));
             }
@@ -127,7 +126,7 @@ class BucketGoal {
 
   private:
     Outcome<> load(const proto::Bucket& stored) {
-        TRY_ASSIGN(now_, transfer::described_bucket(at_->view, stored));
+        TRY_ASSIGN(now_, sites::described_bucket(at_->view, stored));
         id_ = base::BucketId::from_bytes(stored.bucket_id()).value_or(base::BucketId{});
         TRY_ASSIGN(const proto::BucketCounters counters, at_->view.counters(id_));
         guards_data_ = counters.versions() > 0 && !at_->is_forced;
@@ -335,8 +334,8 @@ class BucketGoal {
     }
 
     proto::Command next_change() {
-        transfer::Description now;
-        transfer::Description goal;
+        sites::Description now;
+        sites::Description goal;
         now.buckets[now_.name()] = now_;
         goal.buckets[now_.name()] = goal_;
         goal.bucket_ids[now_.name()] = id_.view();

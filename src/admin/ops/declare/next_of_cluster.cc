@@ -12,7 +12,7 @@
 #include "feed/feed_consumers.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/view/usage.h"
-#include "transfer/jobs.h"
+#include "transfer/context.h"
 
 namespace hamster::admin::declare {
 
@@ -23,7 +23,7 @@ using proto::ClusterSettings;
 // The limit cuts the default retention of buckets.
 iam::Outcome<> check_retention_limit(const PlanContext& at, const ClusterSettings& now,
                                      const ClusterSettings& goal) {
-    if (transfer::are_alike(now.max_retention(), goal.max_retention())) return {};
+    if (sites::are_alike(now.max_retention(), goal.max_retention())) return {};
     if (at.caller != nullptr)
         return invalid_input(socket_only_error("the setting max-retention").context);
     const std::uint64_t now_ms = at.node->metadata->date_now();
@@ -44,7 +44,7 @@ iam::Outcome<> check_retention_limit(const PlanContext& at, const ClusterSetting
     return {};
 }
 
-iam::Outcome<> check_settings(PlanContext& at, const transfer::DeclaredCluster& wanted,
+iam::Outcome<> check_settings(PlanContext& at, const declaration::DeclaredCluster& wanted,
                               const ClusterSettings& now, const ClusterSettings& goal) {
     for (const auto& [number, line] : wanted.named) {
         at.line = line;
@@ -65,17 +65,17 @@ iam::Outcome<> check_settings(PlanContext& at, const transfer::DeclaredCluster& 
     return {};
 }
 
-std::optional<std::string> value_of(const std::optional<transfer::DeclaredSecret>& secret) {
-    return secret.transform([](const transfer::DeclaredSecret& one) { return one.value; });
+std::optional<std::string> value_of(const std::optional<declaration::DeclaredSecret>& secret) {
+    return secret.transform([](const declaration::DeclaredSecret& one) { return one.value; });
 }
 
 }  // namespace
 
-Next next_command(PlanContext& at, const transfer::DeclaredCluster& wanted) {
-    transfer::Description now;
+Next next_command(PlanContext& at, const declaration::DeclaredCluster& wanted) {
+    sites::Description now;
     TRY_ASSIGN(*now.cluster.mutable_settings(), at.view.settings());
     TRY_ASSIGN(*now.cluster.mutable_root_quota(), meta::quota_of(at.view, base::UserId{}));
-    transfer::Description goal = now;
+    sites::Description goal = now;
     copy_named(wanted.settings, wanted.named, goal.cluster.mutable_settings());
     if (at.defers_retention_limit) {
         goal.cluster.mutable_settings()->clear_max_retention();
@@ -100,7 +100,7 @@ Next next_command(PlanContext& at, const transfer::DeclaredCluster& wanted) {
     return next;
 }
 
-Next next_command(PlanContext& at, const transfer::DeclaredMasterKey& wanted) {
+Next next_command(PlanContext& at, const declaration::DeclaredMasterKey& wanted) {
     TRY_ASSIGN(const auto key, at.view.master_key(wanted.name));
     proto::Command next;
     if (!key) {
@@ -117,7 +117,7 @@ Next next_command(PlanContext& at, const transfer::DeclaredMasterKey& wanted) {
     return next;
 }
 
-Next next_command(PlanContext& at, const transfer::DeclaredWebhook& wanted) {
+Next next_command(PlanContext& at, const declaration::DeclaredWebhook& wanted) {
     const WebhookRequest request{.name = wanted.name,
                                  .url = value_of(wanted.url),
                                  .dialect = wanted.dialect,
@@ -128,7 +128,7 @@ Next next_command(PlanContext& at, const transfer::DeclaredWebhook& wanted) {
     return plan_webhook(at.view, at.node->feed->context(), request, &at.changes_secret);
 }
 
-Next next_command(PlanContext& at, const transfer::DeclaredRemote& wanted) {
+Next next_command(PlanContext& at, const declaration::DeclaredRemote& wanted) {
     RemoteRequest request{.name = wanted.name,
                           .url = wanted.url,
                           .access_key_id = wanted.access_key_id,
@@ -141,8 +141,7 @@ Next next_command(PlanContext& at, const transfer::DeclaredRemote& wanted) {
                           .accept = wanted.accept,
                           .caller = at.caller};
     if (request.accept) request.accept->emplace_back("none");  // the list is meant whole
-    return plan_remote(at.view, at.node->transfers->context_for_admin(), request,
-                       &at.changes_secret);
+    return plan_remote(at.view, *at.node->transfers, request, &at.changes_secret);
 }
 
 }  // namespace hamster::admin::declare

@@ -10,11 +10,11 @@
 #include "admin/backend.h"
 #include "admin/ops/declare/difference.h"
 #include "base/ascii_case.h"
+#include "declaration/of_store.h"
 #include "iam/privilege_escalation.h"
 #include "meta/apply/dry_run.h"
 #include "meta/schema/retention_limit.h"
-#include "transfer/declaration/of_store.h"
-#include "transfer/site/description_text.h"
+#include "sites/description_text.h"
 
 namespace hamster::admin::declare {
 
@@ -34,7 +34,7 @@ Item item_of(std::string kind, std::string name, const Declared& one) {
 Result<std::set<std::string>> new_buckets_beyond_limit(const PlanContext& at) {
     const std::uint64_t now_ms = at.node->metadata->date_now();
     std::set<std::string> names;
-    for (const transfer::DeclaredBucket& one : at.declaration->buckets) {
+    for (const declaration::DeclaredBucket& one : at.declaration->buckets) {
         if (!one.lock || !meta::why_too_long(at.declaration->cluster.settings, *one.lock, now_ms))
             continue;
         TRY_ASSIGN(const auto stored, at.view.bucket(one.name));
@@ -46,7 +46,7 @@ Result<std::set<std::string>> new_buckets_beyond_limit(const PlanContext& at) {
 // Each comes after what it refers to. A key that is switched off comes before its user's new
 // rights, and a new key when everything is ready for it.
 Result<std::vector<Item>> items_of(const PlanContext& start) {
-    const transfer::Declaration& all = *start.declaration;
+    const declaration::Declaration& all = *start.declaration;
     const meta::View& view = start.view;
     std::vector<Item> items;
     std::vector<Item> last;
@@ -79,7 +79,7 @@ Result<std::vector<Item>> items_of(const PlanContext& start) {
          {Entity::POLICY, Entity::GROUP, Entity::USER, Entity::ROLE, Entity::PROVIDER}) {
         for (const auto& one : all.entities) {
             if (one.entity.kind() != kind) continue;
-            items.push_back(item_of(transfer::kind_word(one.entity), one.entity.name(), one));
+            items.push_back(item_of(sites::kind_word(one.entity), one.entity.name(), one));
         }
     }
     for (const auto& one : all.buckets) items.push_back(item_of("bucket", one.name, one));
@@ -112,7 +112,7 @@ class Planner {
         return std::move(plan_);
     }
 
-    Result<std::vector<transfer::DeclarationFault>> faults() && {
+    Result<std::vector<declaration::DeclarationFault>> faults() && {
         TRY_ASSIGN(const auto items, items_of(*start_));
         TRY(rehearse_all(items));
         return std::move(faults_);
@@ -213,7 +213,7 @@ class Planner {
 
     [[nodiscard]] Result<std::map<ResourceName, std::string>> texts_in(
         const meta::View& view) const {
-        return transfer::declaration_of(view, *start_->node->identities->key_maker().secrets)
+        return declaration::declaration_of(view, *start_->node->identities->key_maker().secrets)
             .transform(texts_of_resources);
     }
 
@@ -246,7 +246,7 @@ class Planner {
     meta::DryRun rehearsal_;
     Plan plan_;
     std::map<Entity::Kind, std::size_t> counts_;
-    std::vector<transfer::DeclarationFault> faults_;
+    std::vector<declaration::DeclarationFault> faults_;
 };
 
 }  // namespace
@@ -269,7 +269,7 @@ Result<Plan> plan_of(const PlanContext& start, const std::string& source) {
     return Planner(&start).plan(source);
 }
 
-Result<std::vector<transfer::DeclarationFault>> faults_of(const PlanContext& start) {
+Result<std::vector<declaration::DeclarationFault>> faults_of(const PlanContext& start) {
     return Planner(&start).faults();
 }
 

@@ -37,7 +37,7 @@ struct Plan {
 // Fails with `kInvalid` and a text that lists all faults.
 Result<Plan> plan_of(const PlanContext& start, const std::string& source);
 // Returns only the faults for which plan_of() would refuse the declaration.
-Result<std::vector<transfer::DeclarationFault>> faults_of(const PlanContext& start);
+Result<std::vector<declaration::DeclarationFault>> faults_of(const PlanContext& start);
 
 // Returns the reason of a command's result that is not OK, as text.
 std::string why_refused(const proto::Answer& answer);

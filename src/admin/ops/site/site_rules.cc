@@ -26,7 +26,7 @@ std::unexpected<Error> refuse_in_role(const proto::Site& site) {
 }
 
 Result<void> check_site_token(const proto::Site& site, const base::ClusterId& self,
-                              const transfer::SiteToken& token, bool is_forced) {
+                              const sites::SiteToken& token, bool is_forced) {
     if (token.cluster == self) {
         return fail(Code::kConflict,
                     "this cluster has made the token, or is a copy of the one that has: give it to "

@@ -7,7 +7,7 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "proto/transfer.pb.h"
-#include "transfer/site/token.h"
+#include "sites/token.h"
 
 namespace hamster::admin {
 
@@ -16,6 +16,6 @@ std::unexpected<Error> refuse_in_role(const proto::Site& site);
 // Checks whether the cluster `self` may become the second site with this pairing token. `is_forced`
 // allows it even if the other site may have older data.
 Result<void> check_site_token(const proto::Site& site, const base::ClusterId& self,
-                              const transfer::SiteToken& token, bool is_forced);
+                              const sites::SiteToken& token, bool is_forced);
 
 }  // namespace hamster::admin

@@ -6,8 +6,8 @@
 #include "admin/ops/site/sites.h"
 #include "admin/ops/store_copies.h"
 #include "meta/view/links.h"
-#include "transfer/jobs.h"
-#include "transfer/site/site_calls.h"
+#include "sites/site_calls.h"
+#include "transfer/context.h"
 
 namespace hamster::admin {
 
@@ -28,7 +28,7 @@ Result<SiteStatus> with_site_addresses(const meta::View& view, SiteStatus status
 
 // The second site cannot tell whether the sender that reaches it is the real first site or a copy.
 Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
-                                transfer::PairingStatus* here) {
+                                sites::PairingStatus* here) {
     if (!meta::is_second_site(here->site)) return {};
     TRY_ASSIGN(const auto senders, second_senders(view, now_ms));
     const std::string first = base::hex_encode(base::as_bytes(here->site.peer()));
@@ -46,14 +46,14 @@ Result<void> name_second_sender(const meta::View& view, std::uint64_t now_ms,
 
 Result<SiteStatus> site_status(const meta::View& view, base::Metrics* metrics,
                                std::uint64_t now_ms) {
-    TRY_ASSIGN(transfer::PairingStatus here, transfer::pairing_status_in(view, metrics, now_ms));
+    TRY_ASSIGN(sites::PairingStatus here, sites::pairing_status_in(view, metrics, now_ms));
     TRY(name_second_sender(view, now_ms, &here));
     return with_site_addresses(view, evaluate_sites(here, now_ms));
 }
 
 runtime::Task<Result<SiteStatus>> get_site(TransferCall* node, Nothing /*request*/) {
-    const transfer::Context* const context = &node->transfers->context_for_admin();
-    auto here = co_await transfer::read_pairing_status(context);
+    const transfer::Context* const context = node->transfers;
+    auto here = co_await sites::read_pairing_status(context);
     CO_TRY(here);
     CO_TRY(name_second_sender(node->metadata->here(), node->metadata->stamp_now(), &*here));
     const Result<void> may_send = jobs::check_egress_gate(context->egress_gate);
@@ -62,7 +62,7 @@ runtime::Task<Result<SiteStatus>> get_site(TransferCall* node, Nothing /*request
         here->news.set_failing_since_ms(node->metadata->stamp_now());
     }
     if (evaluate_sites(*here, node->metadata->stamp_now()).ready) {
-        here = co_await transfer::refresh_site_status(context, std::move(*here));
+        here = co_await sites::refresh_site_status(context, std::move(*here));
         CO_TRY(here);
     }
     co_return with_site_addresses(node->metadata->here(),

@@ -10,7 +10,7 @@
 #include "base/encoding.h"
 #include "base/units.h"
 #include "meta/schema/site_versions.h"
-#include "transfer/site/alterations.h"
+#include "sites/alterations.h"
 
 namespace hamster::admin {
 
@@ -19,7 +19,7 @@ namespace {
 
 using base::count_text;
 using proto::Site;
-using transfer::PairingStatus;
+using sites::PairingStatus;
 using Texts = std::vector<std::string>;
 
 constexpr std::uint64_t kSilentAfterSeconds = 60;  // four times Options::note_site_every_ms
@@ -75,8 +75,8 @@ void show_counts(const proto::SiteReport& report, SiteStatus* status) {
     status->failed = first.failed();
     status->skipped = first.skipped();
     status->lag_seconds = first.lag_ms() / 1000;
-    status->is_sweeping = !transfer::has_complete_pending_counts(report);
-    status->is_comparing = !transfer::has_applied_description(report);
+    status->is_sweeping = !sites::has_complete_pending_counts(report);
+    status->is_comparing = !sites::has_applied_description(report);
     status->unversioned = first.unversioned_buckets();
     status->unversioned_names = plain(first.unversioned());
     status->left_out = plain(first.left_out());
@@ -153,7 +153,7 @@ void add_faults(const SiteStatus& status, const proto::SiteReport& report, Texts
         out->push_back(fmt::format("`hamster site verify` at the first site has found {}.",
                                    count_text(first.differences(), "difference")));
     }
-    if (transfer::has_new_alterations(report)) {
+    if (sites::has_new_alterations(report)) {
         out->emplace_back(
             "The second site has deleted or changed versions by itself. Run `hamster site verify` "
             "at the first site, which needs release 0.15.0 or later for this.");
@@ -236,7 +236,7 @@ void judge_pairing(const PairingStatus& here, std::uint64_t now_ms, SiteStatus* 
                              ? !status->is_silent && here.news.error().empty()
                              : here.report.told_role() == Site::HANDED_OVER;
     status->nothing_missing = first == Site::HANDED_OVER && is_told && !status->ended &&
-                              transfer::has_all_arrived(here.report);
+                              sites::has_all_arrived(here.report);
     if (status->reasons.empty() && first != Site::FIRST && !status->nothing_missing) {
         status->reasons.emplace_back("The first site waits for the answer of the second.");
     }
@@ -247,7 +247,7 @@ void judge_pairing(const PairingStatus& here, std::uint64_t now_ms, SiteStatus* 
 }  // namespace
 }  // namespace site_verdict
 
-SiteStatus evaluate_sites(const transfer::PairingStatus& here, std::uint64_t now_ms) {
+SiteStatus evaluate_sites(const sites::PairingStatus& here, std::uint64_t now_ms) {
     const proto::Site& site = here.site;
     SiteStatus status{.role = site_verdict::name_of(site.role()),
                       .read_only = meta::is_second_site(site) || meta::has_stepped_down(site),
@@ -272,7 +272,7 @@ SiteStatus evaluate_sites(const transfer::PairingStatus& here, std::uint64_t now
     return status;
 }
 
-std::vector<std::string> missing_at_promotion(const transfer::PairingStatus& here,
+std::vector<std::string> missing_at_promotion(const sites::PairingStatus& here,
                                               std::uint64_t now_ms) {
     if (!meta::is_second_site(here.site)) {
         return {"What clients have written at the other site is missing here.",

@@ -8,15 +8,15 @@
 #include <vector>
 
 #include "admin/ops/site/site_status.h"
-#include "transfer/site/pairing_status.h"
+#include "sites/pairing_status.h"
 
 namespace hamster::admin {
 
 // The caller adds the id of this cluster and the fields that come from the remote's configuration.
 // `now_ms` is cluster time.
-SiteStatus evaluate_sites(const transfer::PairingStatus& here, std::uint64_t now_ms);
+SiteStatus evaluate_sites(const sites::PairingStatus& here, std::uint64_t now_ms);
 // Returns sentences about what may be missing if this site is promoted now.
-std::vector<std::string> missing_at_promotion(const transfer::PairingStatus& here,
+std::vector<std::string> missing_at_promotion(const sites::PairingStatus& here,
                                               std::uint64_t now_ms);
 
 }  // namespace hamster::admin

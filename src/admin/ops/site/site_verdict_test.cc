@@ -6,7 +6,7 @@
 
 #include "admin/alarms/site_alarms.h"
 #include "meta/schema/site_versions.h"
-#include "transfer/site/alterations.h"
+#include "sites/alterations.h"
 
 namespace hamster::admin::site_verdict_test {
 namespace {
@@ -16,8 +16,8 @@ using Report = proto::SiteReport;
 
 constexpr std::uint64_t kHeardMs = 1'800'000'000'000;
 
-transfer::PairingStatus in_step(Site::Role own, Site::Role first) {
-    transfer::PairingStatus here;
+sites::PairingStatus in_step(Site::Role own, Site::Role first) {
+    sites::PairingStatus here;
     here.site.set_role(own);
     here.news.set_heard_ms(kHeardMs);
     here.report.mutable_first()->set_role(first);
@@ -27,7 +27,7 @@ transfer::PairingStatus in_step(Site::Role own, Site::Role first) {
     return here;
 }
 
-bool raises_alarm(const transfer::PairingStatus& here) {
+bool raises_alarm(const sites::PairingStatus& here) {
     Alarms alarms;
     raise_for_site(evaluate_sites(here, kHeardMs), &alarms);
     return !alarms.all().empty();
@@ -54,7 +54,7 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
     for (const Site::Role first : {Site::FIRST, Site::HANDED_OVER}) {
         EXPECT_TRUE(evaluate_sites(in_step(Site::SECOND, first), kHeardMs).ready);
         for (std::size_t i = 0; i < gaps.size(); ++i) {
-            transfer::PairingStatus here = in_step(Site::SECOND, first);
+            sites::PairingStatus here = in_step(Site::SECOND, first);
             gaps[i](here.report);
             const SiteStatus status = evaluate_sites(here, kHeardMs);
             EXPECT_FALSE(status.ready || status.nothing_missing || status.reasons.empty()) << i;
@@ -69,7 +69,7 @@ TEST(SiteVerdict, EachGapEndsBothPromisesAndIsNamed) {
 
 TEST(SiteVerdict, AFaultIsAnAlarmAtOnceAndADelayAfterAnHour) {
     for (const Site::Role own : {Site::FIRST, Site::SECOND}) {
-        transfer::PairingStatus here = in_step(own, Site::FIRST);
+        sites::PairingStatus here = in_step(own, Site::FIRST);
         here.report.mutable_first()->set_owed(1);
         here.report.mutable_first()->set_lag_ms(meta::kMostSiteLagMs - 1);
         EXPECT_FALSE(raises_alarm(here));
@@ -88,11 +88,11 @@ TEST(SiteVerdict, AFullListOfNewAlterationsCastsDoubtOnEachBucket) {
         one.set_bucket(std::to_string(at));
         one.set_at_ms(at);
     }
-    EXPECT_TRUE(transfer::may_be_newly_altered(report, "other"));
+    EXPECT_TRUE(sites::may_be_newly_altered(report, "other"));
     report.set_doubted_to_ms(1);
-    EXPECT_FALSE(transfer::may_be_newly_altered(report, "other"));
-    EXPECT_FALSE(transfer::may_be_newly_altered(report, "1"));
-    EXPECT_TRUE(transfer::may_be_newly_altered(report, "2"));
+    EXPECT_FALSE(sites::may_be_newly_altered(report, "other"));
+    EXPECT_FALSE(sites::may_be_newly_altered(report, "1"));
+    EXPECT_TRUE(sites::may_be_newly_altered(report, "2"));
 }
 
 TEST(SiteVerdict, SilenceEndsBothPromises) {
@@ -106,14 +106,14 @@ TEST(SiteVerdict, SilenceEndsBothPromises) {
 }
 
 TEST(SiteVerdict, AHandOverIsDoneWhenTheSecondKnowsIt) {
-    transfer::PairingStatus here = in_step(Site::HANDED_OVER, Site::HANDED_OVER);
+    sites::PairingStatus here = in_step(Site::HANDED_OVER, Site::HANDED_OVER);
     EXPECT_FALSE(evaluate_sites(here, kHeardMs).nothing_missing);
     here.report.set_told_role(Site::HANDED_OVER);
     EXPECT_TRUE(evaluate_sites(here, kHeardMs).nothing_missing);
 }
 
 TEST(SiteVerdict, NamesWhatWasChosenWithoutControlCharacters) {
-    transfer::PairingStatus here = in_step(Site::SECOND, Site::FIRST);
+    sites::PairingStatus here = in_step(Site::SECOND, Site::FIRST);
     here.report.mutable_first()->add_left_out("a\x1b[2J");
     here.report.mutable_second()->set_refused(2);
     EXPECT_EQ(

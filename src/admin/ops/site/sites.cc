@@ -16,11 +16,11 @@
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/level.h"
 #include "meta/view/site_buckets.h"
-#include "transfer/jobs.h"
+#include "replication/accepted.h"
+#include "sites/pairing.h"
+#include "sites/site_calls.h"
+#include "transfer/context.h"
 #include "transfer/remotes.h"
-#include "transfer/replication/accepted.h"
-#include "transfer/site/pairing.h"
-#include "transfer/site/site_calls.h"
 
 namespace hamster::admin {
 
@@ -31,12 +31,10 @@ namespace {
 
 using proto::ChangeSite;
 using proto::Site;
-using transfer::PairingStatus;
-using transfer::site_step;
+using sites::PairingStatus;
+using sites::site_step;
 
-const transfer::Context* context_of(const TransferCall* node) {
-    return &node->transfers->context_for_admin();
-}
+const transfer::Context* context_of(const TransferCall* node) { return node->transfers; }
 
 Result<void> check_may_pair(const TransferCall* node, Caller caller) {
     const auto allowed = iam::check_has_no_limits(node->metadata->here(), caller);
@@ -50,7 +48,7 @@ Result<void> check_may_pair(const TransferCall* node, Caller caller) {
 }
 
 Task<Result<PairingStatus>> standing_of(TransferCall* node) {
-    auto here = co_await transfer::read_pairing_status(context_of(node));
+    auto here = co_await sites::read_pairing_status(context_of(node));
     CO_TRY(here);
     CO_TRY_ASSIGN(const proto::Level level, node->metadata->here().level());
     if (level.level() >= meta::kHasSitesFrom) co_return here;
@@ -83,7 +81,7 @@ Task<Result<proto::Remote>> commit_with_secret(TransferCall* node, proto::Comman
 // `peer`: empty if the second site cannot have the token yet.
 Task<PairedSite> try_remote(TransferCall* node, proto::Remote remote, std::string peer) {
     PairedSite paired{.role = "first", .shown_url = remote.url()};
-    const auto answer = co_await transfer::call_second_site(context_of(node), remote, peer);
+    const auto answer = co_await sites::call_second_site(context_of(node), remote, peer);
     if (!answer && (answer.error().code != Code::kDenied || !peer.empty())) {
         paired.warning = answer.error().context;
     } else if (const auto way = http::parse_url(remote.url());
@@ -97,7 +95,7 @@ Task<PairedSite> try_remote(TransferCall* node, proto::Remote remote, std::strin
 Task<Result<PairedSite>> lead(TransferCall* node, proto::Command command, proto::Remote remote,
                               std::uint64_t generation) {
     const transfer::Context& context = *context_of(node);
-    transfer::SiteToken token{
+    sites::SiteToken token{
         .cluster = context.cluster, .generation = generation, .secret = context.keys->key()};
     context.keys->fill(token.pairing.raw);
     remote.set_name(std::string(meta::kSiteRemote));
@@ -107,20 +105,20 @@ Task<Result<PairedSite>> lead(TransferCall* node, proto::Command command, proto:
     CO_TRY_ASSIGN(auto sealed,
                   co_await commit_with_secret(node, std::move(command), token.secret_key()));
     PairedSite paired = co_await try_remote(node, std::move(sealed), "");
-    paired.token = transfer::write_site_token(token);
+    paired.token = sites::write_site_token(token);
     co_return paired;
 }
 
 // Empty: there is none.
 proto::Remote remote_of(const TransferCall* node) {
-    return transfer::second_site_remote(node->metadata->here()).value_or(proto::Remote());
+    return sites::second_site_remote(node->metadata->here()).value_or(proto::Remote());
 }
 
 // Empty if the second site was told, or has never answered.
 Task<std::string> farewell_warning(TransferCall* node, PairingStatus before, proto::Remote remote) {
     if (!meta::is_first_site(before.site) || before.site.peer().empty()) co_return std::string();
-    const auto told = co_await transfer::announce_unpairing(context_of(node), std::move(before),
-                                                            std::move(remote));
+    const auto told =
+        co_await sites::announce_unpairing(context_of(node), std::move(before), std::move(remote));
     co_return told ? "" : "the second site could not be told: " + told.error().context;
 }
 
@@ -140,7 +138,7 @@ Task<Result<PairedSite>> pair_as_first(TransferCall* node, PairingStatus here,
     if (!site.peer().empty()) {
         // A new token would end a pairing that works, or discard one whose second site was
         // promoted.
-        const auto answer = co_await transfer::call_second_site(context_of(node), old, site.peer());
+        const auto answer = co_await sites::call_second_site(context_of(node), old, site.peer());
         if (answer && answer->result() != proto::SiteAnswer::ENDED) {
             co_return fail(Code::kConflict,
                            "there is a second site, and it answers: see `hamster site status`. "
@@ -155,7 +153,7 @@ Task<Result<PairedSite>> pair_as_first(TransferCall* node, PairingStatus here,
 
 Task<Result<PairedSite>> pair_as_second(TransferCall* node, PairingStatus here,
                                         PairSiteRequest request) {
-    CO_TRY_ASSIGN(const transfer::SiteToken token, transfer::read_site_token(request.token));
+    CO_TRY_ASSIGN(const sites::SiteToken token, sites::read_site_token(request.token));
     PairedSite paired{.role = "second"};
     if (meta::is_user_of_first_site(here.site, token.pairing.view())) co_return paired;
     CO_TRY(check_site_token(here.site, context_of(node)->cluster, token, request.force));
@@ -194,7 +192,7 @@ Task<Result<PromotedSite>> try_promotion(TransferCall* node, proto::Remote next,
     CO_TRY(here);
     if (meta::is_second_site(here->site) &&
         evaluate_sites(*here, node->metadata->stamp_now()).nothing_missing) {
-        here = co_await transfer::refresh_site_status(context_of(node), std::move(*here));
+        here = co_await sites::refresh_site_status(context_of(node), std::move(*here));
         CO_TRY(here);
     }
     const bool is_second = meta::is_second_site(here->site);
@@ -257,9 +255,9 @@ Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
     }
     CO_TRY_ASSIGN(const auto here, co_await site_ops::standing_of(node));
     if (!meta::is_first_site(here.site)) co_return refuse_in_role(here.site);
-    proto::Command command = transfer::site_step(here.site, proto::ChangeSite::SET_REMOTE);
+    proto::Command command = sites::site_step(here.site, proto::ChangeSite::SET_REMOTE);
     proto::Remote& remote = *command.mutable_change_site()->mutable_remote();
-    CO_TRY_ASSIGN(remote, transfer::second_site_remote(node->metadata->here()));
+    CO_TRY_ASSIGN(remote, sites::second_site_remote(node->metadata->here()));
     CO_TRY_ASSIGN(std::string secret,
                   transfer::open_remote_secret(*site_ops::context_of(node), remote));
     CO_TRY(set_remote_address({.url = request.url,
@@ -270,7 +268,7 @@ Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request) {
                               &remote));
     if (request.accept) {
         const bool accepts = *request.accept == "key-names";
-        remote.set_accepted(accepts ? transfer::bit_of(transfer::Acceptable::kKeyNames) : 0);
+        remote.set_accepted(accepts ? replication::bit_of(replication::Acceptable::kKeyNames) : 0);
     }
     CO_TRY_ASSIGN(auto sealed, co_await site_ops::commit_with_secret(node, std::move(command),
                                                                      std::move(secret)));
@@ -284,7 +282,7 @@ Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing /*request*/) 
         co_return refuse_in_role(here.site);
     }
     proto::Remote remote = site_ops::remote_of(node);
-    CO_TRY(co_await commit(node, transfer::site_step(here.site, proto::ChangeSite::UNPAIR)));
+    CO_TRY(co_await commit(node, sites::site_step(here.site, proto::ChangeSite::UNPAIR)));
     UnpairedSite answer;
     answer.warning = co_await site_ops::farewell_warning(node, std::move(here), std::move(remote));
     co_return answer;
@@ -312,7 +310,7 @@ Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request
     }
     const bool is_on = role == proto::Site::HANDING_OVER || role == proto::Site::HANDED_OVER;
     if (is_on != request.off) co_return Nothing{};
-    CO_TRY(jobs::check_egress_gate(node->transfers->context_for_admin().egress_gate));
+    CO_TRY(jobs::check_egress_gate(node->transfers->egress_gate));
     if (!request.off) {
         CO_TRY(site_ops::judge_hand_over(here, node->metadata->stamp_now()));
         CO_TRY_ASSIGN(const auto withheld, meta::withheld_counts(node->metadata->here()));
@@ -325,7 +323,7 @@ Task<Result<Nothing>> hand_over_site(TransferCall* node, HandOverRequest request
     }
     const auto step =
         request.off ? proto::ChangeSite::BEGIN_TAKE_BACK : proto::ChangeSite::BEGIN_HAND_OVER;
-    auto done = co_await commit(node, transfer::site_step(here.site, step));
+    auto done = co_await commit(node, sites::site_step(here.site, step));
     co_return done;
 }
 
@@ -339,7 +337,7 @@ Task<Result<Nothing>> leave_out_of_site(TransferCall* node, LeaveOutRequest requ
     if (!bucket && !meta::is_left_out(site, request.bucket)) {
         co_return fail(Code::kNotFound, "there is no bucket " + request.bucket);
     }
-    proto::Command command = transfer::site_step(
+    proto::Command command = sites::site_step(
         site, request.off ? proto::ChangeSite::TAKE_IN : proto::ChangeSite::LEAVE_OUT);
     command.mutable_change_site()->set_bucket(request.bucket);
     auto done = co_await commit(node, std::move(command));

@@ -7,7 +7,7 @@
 #include "base/encoding.h"
 #include "base/log.h"
 #include "meta/schema/level.h"
-#include "transfer/site/pairing_status.h"
+#include "sites/pairing_status.h"
 
 namespace hamster::admin {
 
@@ -30,15 +30,15 @@ std::string ComparisonRun::sealed_for(const std::string& position) const {
                        link_.epoch(), position);
 }
 
-runtime::Task<void> ComparisonRun::note(const transfer::ComparedPage* page,
+runtime::Task<void> ComparisonRun::note(const replication::ComparedPage* page,
                                         LinkComparison* answer) {
     meta::Group* const metadata = context_->metadata;
     if (metadata->here().level().value_or(proto::Level()).level() < meta::kHasSitesFrom) co_return;
     const bool may_differ = meta::is_in_doubt(metadata->here(), link_) ||
-                            transfer::may_be_shadowed(metadata->here(), link_);
-    for (std::size_t at = 0; const transfer::Difference& one : page->differences) {
+                            sites::may_be_shadowed(metadata->here(), link_);
+    for (std::size_t at = 0; const replication::Difference& one : page->differences) {
         // It is not known yet whether another version will shadow this pending one at the remote.
-        if (may_differ && one.kind == transfer::Difference::Kind::kOwed)
+        if (may_differ && one.kind == replication::Difference::Kind::kOwed)
             counts_.set_is_whole(false);
         if (answer->differences.at(at++).tone != "danger") continue;
         counts_.set_differences(counts_.differences() + 1);

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "admin/ops/transfer/link_comparison.h"
-#include "transfer/replication/destination.h"
+#include "replication/destination.h"
 
 namespace hamster::admin {
 
@@ -23,7 +23,7 @@ class ComparisonRun {
     // Adds the differences of `page` to the counts, and appends the counts to the `next` of
     // `answer`, which was built from `page`. Commits them if they change the link's status. Both
     // arguments must outlive the call.
-    runtime::Task<void> note(const transfer::ComparedPage* page, LinkComparison* answer);
+    runtime::Task<void> note(const replication::ComparedPage* page, LinkComparison* answer);
 
   private:
     [[nodiscard]] std::string sealed_for(const std::string& position) const;

@@ -15,8 +15,8 @@
 #include "iam/key_origins.h"
 #include "iam/rules.h"
 #include "iam/stops.h"
+#include "importer/minio_iam_plan.h"
 #include "meta/schema/level.h"
-#include "transfer/import/minio_iam_plan.h"
 
 namespace hamster::admin {
 
@@ -34,7 +34,7 @@ Result<void> check_imported_pair(const UsersCall& node, const meta::View& view,
 }
 
 // Not for a loop.
-Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::View& view,
+Result<importer::IamPlan> plan_iam_import(const UsersCall& node, const meta::View& view,
                                           std::string_view file, std::uint64_t now_ms) {
     TRY_ASSIGN(const proto::Level level, view.level());
     if (level.level() < meta::kTransfersFrom) {
@@ -44,11 +44,11 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
     }
     const auto zip = base::base64_decode(file);
     if (!zip) return fail(Code::kInvalid, R"("file" is not in base64)");
-    TRY_ASSIGN(const transfer::MinioIam from, transfer::read_minio_iam(*zip));
+    TRY_ASSIGN(const importer::MinioIam from, importer::read_minio_iam(*zip));
     const auto why_not = [](const Result<void>& good) {
         return good ? std::string() : good.error().context;
     };
-    transfer::LocalIam here{
+    importer::LocalIam here{
         .now_ms = now_ms,
         .new_id = [&node] { return node.identities->key_maker().new_id(); },
         .judge_user_name = [&](const std::string& name) { return why_not(check_user_name(name)); },
@@ -71,11 +71,11 @@ Result<transfer::IamPlan> plan_iam_import(const UsersCall& node, const meta::Vie
         if (!from.users.contains(id) && !from.service_accounts.contains(id)) continue;
         TRY_ASSIGN(here.keys[id].secret, node.identities->secret_of(key));
     }
-    return transfer::plan_minio_iam(from, here);
+    return importer::plan_minio_iam(from, here);
 }
 
 // Each checks again what another change may have made untrue since the plan.
-std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan,
+std::vector<iam::Plan> steps_before_imported_keys(const importer::IamPlan& plan,
                                                   std::uint64_t now_ms) {
     std::vector<iam::Plan> steps;
     steps.reserve(plan.entities.size() + plan.users_to_disable.size() +
@@ -107,7 +107,7 @@ std::vector<iam::Plan> steps_before_imported_keys(const transfer::IamPlan& plan,
     return steps;
 }
 
-iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPlan::NewKey* key,
+iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const importer::IamPlan::NewKey* key,
                                Caller caller, std::uint64_t now_ms) {
     return [=](const meta::View& view, proto::Command* command) -> iam::Outcome<> {
         TRY_ASSIGN(const auto holder, view.credential(key->pair.access_key_id));
@@ -126,10 +126,10 @@ iam::Plan step_of_imported_key(const iam::KeyMaker* maker, const transfer::IamPl
     };
 }
 
-Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan* plan,
+Task<Result<void>> carry_out_iam_import(UsersCall* node, const importer::IamPlan* plan,
                                         Caller caller) {
     std::vector<iam::Plan> steps = steps_before_imported_keys(*plan, node->metadata->clocks_now());
-    for (const transfer::IamPlan::NewKey& key : plan->keys) {
+    for (const importer::IamPlan::NewKey& key : plan->keys) {
         CO_TRY(co_await prepare_key_id(node, key.pair.access_key_id));
         steps.push_back(step_of_imported_key(&node->identities->key_maker(), &key, caller,
                                              node->metadata->clocks_now()));
@@ -146,18 +146,18 @@ Task<Result<void>> carry_out_iam_import(UsersCall* node, const transfer::IamPlan
 
 Task<Result<IamImport>> import_iam(UsersCall* node, IamImportRequest request) {
     const std::uint64_t now_ms = node->metadata->clocks_now();
-    std::function<Result<transfer::IamPlan>(const meta::View&)> read =
+    std::function<Result<importer::IamPlan>(const meta::View&)> read =
         [node, &request, now_ms](const meta::View& view) {
             return plan_iam_import(*node, view, request.file, now_ms);
         };
-    CO_TRY_ASSIGN(const transfer::IamPlan plan,
-                  co_await read_on_pool<transfer::IamPlan>(node, std::move(read)));
+    CO_TRY_ASSIGN(const importer::IamPlan plan,
+                  co_await read_on_pool<importer::IamPlan>(node, std::move(read)));
     if (!request.dry_run) {
         CO_TRY(co_await carry_out_iam_import(node, &plan, request.caller));
     }
     IamImport answer;
     answer.items.reserve(plan.lines.size());
-    for (const transfer::IamPlan::Line& line : plan.lines)
+    for (const importer::IamPlan::Line& line : plan.lines)
         answer.items.push_back({line.kind, line.name, line.outcome, line.text});
     co_return answer;
 }

@@ -10,8 +10,8 @@
 #include "base/display_escape.h"
 #include "base/encoding.h"
 #include "base/units.h"
-#include "transfer/import/counters.h"
-#include "transfer/import/differences.h"
+#include "importer/counters.h"
+#include "importer/differences.h"
 
 namespace hamster::admin {
 
@@ -19,7 +19,7 @@ using base::escape_for_display;
 
 namespace {
 
-using CounterWeight = transfer::ImportCounter::Weight;
+using CounterWeight = importer::ImportCounter::Weight;
 
 // A place in a report is one of these, and the `next` of a page.
 constexpr std::string_view kAmongBuckets = "buckets:";
@@ -51,7 +51,7 @@ std::string import_count_rows(const ImportJob& job, const ImportCounts& counts) 
     }
     const bool compares = job.stage == "compare" && !job.dry_run;
     if (compares) text += import_row("equal", import_amount(counts.equal(), counts.equal_bytes()));
-    for (const transfer::ImportCounter& counter : transfer::import_counters()) {
+    for (const importer::ImportCounter& counter : importer::import_counters()) {
         const std::uint64_t count = counter.in(counts);
         // A whole bucket that is left out is not counted, so "left out 0" could mislead.
         const bool shows_zero = job.complete && compares && counter.weight == CounterWeight::kFault;
@@ -78,7 +78,7 @@ std::string import_bucket_text(const ImportJob& job, const ImportedBucket& bucke
 std::string advice_on_differences(const ImportJob& job) {
     if (job.undecided.empty()) return {};
     const bool may_mirror = !job.mirror && job.counts.different() > 0 &&
-                            std::ranges::count(job.undecided, transfer::difference::kDeleted) > 0;
+                            std::ranges::count(job.undecided, importer::difference::kDeleted) > 0;
     return fmt::format("{} If clients may get something else here, choose that: -accept {}",
                        may_mirror ? " -mirror removes what the source has deleted." : "",
                        fmt::join(job.undecided, ","));
@@ -179,7 +179,7 @@ std::string import_verdict_text(const ImportJob& job, const std::optional<Import
 
 std::vector<ImportLabel> import_labels() {
     std::vector<ImportLabel> labels;
-    for (const transfer::ImportCounter& counter : transfer::import_counters()) {
+    for (const importer::ImportCounter& counter : importer::import_counters()) {
         if (counter.label.empty()) continue;
         labels.push_back({std::string(counter.name), std::string(counter.label),
                           counter.weight == CounterWeight::kFault     ? "danger"

@@ -17,6 +17,8 @@
 #include "base/ascii_case.h"
 #include "crypto/certificate_pem.h"
 #include "crypto/digest.h"
+#include "importer/counters.h"
+#include "importer/differences.h"
 #include "meta/replica/sealed_proposal.h"
 #include "meta/schema/level.h"
 #include "meta/schema/replication.h"
@@ -25,9 +27,7 @@
 #include "placement/profile.h"
 #include "s3client/listings.h"
 #include "shards/reserved_space.h"
-#include "transfer/import/counters.h"
-#include "transfer/import/differences.h"
-#include "transfer/jobs.h"
+#include "transfer/context.h"
 #include "transfer/remotes.h"
 
 namespace hamster::admin {
@@ -92,7 +92,7 @@ Result<ImportJob> job_of_import(const meta::View& view, const proto::Import& row
                   .fetch_back = row.fetches_back(),
                   .unmarked = row.takes_unmarked()};
     if (job.is_running() && progress.seconds_left() > 0) job.seconds_left = progress.seconds_left();
-    if (row.state() == proto::Import::DONE && !transfer::has_faults(job.counts)) {
+    if (row.state() == proto::Import::DONE && !importer::has_faults(job.counts)) {
         TRY_ASSIGN(const bool lacks_bucket, import_left_a_bucket_out(view, row.number()));
         // Users and policies have no bucket, and those that are left out come first.
         TRY_ASSIGN(const auto first, meta::findings(view, row.number(), 0, 1));
@@ -156,7 +156,7 @@ Result<proto::Remote> source_of_import(const BeginImportRequest& request) {
 }
 
 Result<void> take_choices_of_import(const BeginImportRequest& request, proto::Import* job) {
-    namespace difference = transfer::difference;
+    namespace difference = importer::difference;
     std::set<std::string_view> accepted(request.accept.begin(), request.accept.end());
     if (request.fetch_back) {
         if (request.buckets.empty()) return fail(Code::kInvalid, "name the buckets to fetch back");
@@ -312,7 +312,7 @@ Error refusal_of_source(const std::string& what, const s3client::Failure& failur
 
 Task<Result<void>> try_source_of_import(TransferCall* node, proto::Remote source,
                                         proto::Import job) {
-    transfer::Context context = node->transfers->context_for_admin();
+    transfer::Context context = *node->transfers;
     context.options.answer_within_ms =
         std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
     CO_TRY_ASSIGN(const auto client, transfer::client_for(context, source));
@@ -338,7 +338,7 @@ Task<Result<void>> try_source_of_import(TransferCall* node, proto::Remote source
 // The import that runs gets the keys of `given`, if they are others and work.
 Task<Result<void>> renew_keys_of_import(TransferCall* node, proto::Import job, proto::Remote given,
                                         std::string secret) {
-    const transfer::Context* const context = &node->transfers->context_for_admin();
+    const transfer::Context* const context = node->transfers;
     CO_TRY_ASSIGN(const auto stored,
                   meta::remote_named(node->metadata->here(), meta::kImportSource));
     if (!stored || stored->url() != given.url()) co_return Result<void>();  // it has just ended
@@ -373,7 +373,7 @@ Task<bool> source_looks_like_this_cluster(TransferCall* node, proto::Remote sour
     for (const proto::Import& one : *earlier) {
         if (one.url() == source.url() && one.progress().counts().copied() > 0) co_return false;
     }
-    transfer::Context context = node->transfers->context_for_admin();
+    transfer::Context context = *node->transfers;
     context.options.answer_within_ms =
         std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
     const auto client = transfer::client_for(context, source);
@@ -490,9 +490,9 @@ Result<ImportFindingPage> page_of_import_findings(const meta::View& view, std::u
 }  // namespace
 
 Fields codec::Of<ImportCounts>::fields() {
-    static std::vector<std::uint64_t> zeros(transfer::import_counters().size());
+    static std::vector<std::uint64_t> zeros(importer::import_counters().size());
     Fields all;
-    for (const auto& counter : transfer::import_counters()) {
+    for (const auto& counter : importer::import_counters()) {
         all.emplace_back(counter.name, &zeros[all.size()], counter.description);
     }
     return all;
@@ -500,14 +500,14 @@ Fields codec::Of<ImportCounts>::fields() {
 
 codec::Json codec::Of<ImportCounts>::write(void* value) {
     boost::json::object object;
-    for (const auto& counter : transfer::import_counters()) {
+    for (const auto& counter : importer::import_counters()) {
         object[counter.name] = counter.in(*static_cast<ImportCounts*>(value));
     }
     return object;
 }
 
 Result<void> codec::Of<ImportCounts>::read(const Json& json, void* value) {
-    for (const auto& counter : transfer::import_counters()) {
+    for (const auto& counter : importer::import_counters()) {
         std::uint64_t count = 0;
         TRY(read_fields(json, {Field(counter.name, &count)}));
         counter.add(count, static_cast<ImportCounts*>(value));
@@ -536,7 +536,7 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
         CO_TRY(co_await renew_keys_of_import(node, job, source, secret));
         co_return *running;
     }
-    const transfer::Context* const context = &node->transfers->context_for_admin();
+    const transfer::Context* const context = node->transfers;
     transfer::seal_remote_secret(*context, secret, &source);
     CO_TRY(co_await try_source_of_import(node, source, job));
     std::vector<proto::Finding> findings = findings_of_iam(request.iam);

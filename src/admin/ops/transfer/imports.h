@@ -1,6 +1,6 @@
 // The admin operations that import buckets from another S3 store, with their versions, ids, dates
 // and locks: begin, poll, throttle and stop an import, and read its report. The Raft leader does
-// the work in the background (transfer/import/), and a cluster has one import at a time. A
+// the work in the background (importer/), and a cluster has one import at a time. A
 // "finding" is an entry of the report, such as a version that is missing or a setting that was not
 // kept. admin/descriptions/transfer.h documents the fields.
 #pragma once
@@ -14,8 +14,8 @@
 #include "admin/ops/transfer/import_iam.h"
 #include "admin/ops/transfer/report_verdict.h"
 #include "admin/ops/wire_text.h"
+#include "importer/differences.h"
 #include "proto/transfer.pb.h"
-#include "transfer/import/differences.h"
 
 namespace hamster::admin {
 
@@ -114,7 +114,7 @@ struct BeginImportRequest {
     std::uint32_t parallel = 0;
     std::vector<IamItem> iam{};   // the result of ImportUsers; the report names what was not kept
     std::string session_token{};  // of temporary keys
-    std::vector<std::string> accept{};  // kinds of difference: transfer/import/differences.h
+    std::vector<std::string> accept{};  // kinds of difference: importer/differences.h
     // With `mirror`, a dry run lists the versions that the source has deleted. A real import then
     // removes those that the dry run with the number `shown_by` has listed.
     bool mirror = false;
@@ -145,7 +145,7 @@ struct BeginImportRequest {
             {"session_token", &session_token, "The token that goes with temporary keys.", kSecret},
             Field("accept", &accept,
                   "The kinds of difference that do not keep the import from being complete.")
-                .one_of(transfer::difference::kAll),
+                .one_of(importer::difference::kAll),
             {"mirror", &mirror,
              "A dry run lists what the source has deleted. An import removes what that has "
              "listed."},

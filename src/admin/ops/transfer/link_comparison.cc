@@ -9,13 +9,13 @@
 
 #include "base/encoding.h"
 #include "base/units.h"
-#include "transfer/replication/destination.h"
+#include "replication/destination.h"
 
 namespace hamster::admin {
 
 namespace {
 
-using DifferenceKind = transfer::Difference::Kind;
+using DifferenceKind = replication::Difference::Kind;
 
 struct DifferenceRow {
     DifferenceKind kind;
@@ -119,10 +119,10 @@ ReportVerdict LinkTotals::verdict(bool is_disabled) const {
     return {"ok", "The remote lacks nothing", counts};
 }
 
-LinkComparison link_comparison(const transfer::ComparedPage& page, std::optional<LinkTotals> before,
-                               bool is_disabled) {
+LinkComparison link_comparison(const replication::ComparedPage& page,
+                               std::optional<LinkTotals> before, bool is_disabled) {
     LinkComparison answer{.equal = page.equal, .equal_bytes = page.equal_bytes, .next = page.next};
-    for (const transfer::Difference& one : page.differences) {
+    for (const replication::Difference& one : page.differences) {
         const DifferenceRow& row = difference_row(&DifferenceRow::kind, one.kind);
         answer.differences.push_back({.kind = std::string(row.name),
                                       .key = base::as_valid_utf8(one.key),

@@ -12,7 +12,7 @@
 
 #include "admin/ops/transfer/report_verdict.h"
 
-namespace hamster::transfer {
+namespace hamster::replication {
 struct ComparedPage;
 }
 
@@ -82,7 +82,7 @@ struct LinkComparison {
     }
 };
 // `before` holds the totals of the earlier pages, or nullopt if they are not known.
-LinkComparison link_comparison(const transfer::ComparedPage& page, std::optional<LinkTotals> before,
-                               bool is_disabled);
+LinkComparison link_comparison(const replication::ComparedPage& page,
+                               std::optional<LinkTotals> before, bool is_disabled);
 
 }  // namespace hamster::admin

@@ -9,7 +9,7 @@
 #include "base/metrics.h"
 #include "meta/view/imports.h"
 #include "meta/view/links.h"
-#include "transfer/replication/accepted.h"
+#include "replication/accepted.h"
 
 namespace hamster::admin {
 
@@ -66,7 +66,7 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
         const auto remote = meta::remote_named(view, link.remote()).value_or(std::nullopt);
         status.needs_comparison =
             !remote ||
-            (remote->accepted() & transfer::bit_of(transfer::Acceptable::kExtraObjects)) == 0;
+            (remote->accepted() & replication::bit_of(replication::Acceptable::kExtraObjects)) == 0;
     }
     if (link.owed() <= link.failed()) return status;
     // A row that cannot be read must not hide the other links: it is the error of this one.

@@ -17,9 +17,9 @@
 #include "meta/schema/level.h"
 #include "meta/schema/replication.h"
 #include "meta/view/links.h"
-#include "transfer/jobs.h"
+#include "replication/accepted.h"
+#include "transfer/context.h"
 #include "transfer/remotes.h"
-#include "transfer/replication/accepted.h"
 
 namespace hamster::admin {
 
@@ -37,17 +37,17 @@ struct RemoteDraft {
 
 std::vector<std::string> accepted_of(const proto::Remote& remote) {
     std::vector<std::string> names;
-    for (std::size_t bit = 0; bit < transfer::kAcceptableNames.size(); ++bit) {
+    for (std::size_t bit = 0; bit < replication::kAcceptableNames.size(); ++bit) {
         if ((remote.accepted() >> bit & 1U) != 0)
-            names.emplace_back(transfer::kAcceptableNames.at(bit));
+            names.emplace_back(replication::kAcceptableNames.at(bit));
     }
     return names;
 }
 
 void draft_accepted(const std::vector<std::string>& names, proto::Remote* remote) {
     if (std::ranges::count(names, "none") > 0) remote->clear_accepted();
-    for (std::size_t bit = 0; bit < transfer::kAcceptableNames.size(); ++bit) {
-        if (std::ranges::count(names, transfer::kAcceptableNames.at(bit)) > 0)
+    for (std::size_t bit = 0; bit < replication::kAcceptableNames.size(); ++bit) {
+        if (std::ranges::count(names, replication::kAcceptableNames.at(bit)) > 0)
             remote->set_accepted(remote->accepted() | 1U << bit);
     }
 }
@@ -181,7 +181,7 @@ proto::Command remote_command(const transfer::Context& context, const RemoteDraf
 Task<Result<RemoteDraft>> draft_remote(TransferCall* node, const RemoteRequest* request,
                                        bool is_new) {
     CO_TRY_ASSIGN(const auto viewed, co_await node->metadata->view());
-    co_return remote_as_asked(viewed, node->transfers->context_for_admin(), *request, is_new);
+    co_return remote_as_asked(viewed, *node->transfers, *request, is_new);
 }
 
 // Empty if all is well. A key pair that may not list buckets is a good one.
@@ -199,7 +199,7 @@ Task<std::string> warning_about_remote(const transfer::Context* context, proto::
 }
 
 Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request, bool is_new) {
-    const transfer::Context* const context = &node->transfers->context_for_admin();
+    const transfer::Context* const context = node->transfers;
     CO_TRY_ASSIGN(const RemoteDraft draft, co_await draft_remote(node, &request, is_new));
     proto::Remote sealed;
     std::function<proto::Command()> make = [context, &draft, &sealed] {
@@ -223,7 +223,7 @@ Task<Result<SavedRemote>> save_remote(TransferCall* node, RemoteRequest request,
 
 std::span<const std::string_view> acceptable_of_remotes() {
     static const auto names = [] {
-        std::vector all(transfer::kAcceptableNames.begin(), transfer::kAcceptableNames.end());
+        std::vector all(replication::kAcceptableNames.begin(), replication::kAcceptableNames.end());
         all.emplace_back("none");
         return all;
     }();

@@ -21,10 +21,10 @@
 #include "meta/view/links.h"
 #include "meta/view/site.h"
 #include "meta/view/site_settings.h"
-#include "transfer/jobs.h"
+#include "replication/destination.h"
+#include "sites/alterations.h"
+#include "transfer/context.h"
 #include "transfer/remotes.h"
-#include "transfer/replication/destination.h"
-#include "transfer/site/alterations.h"
 
 namespace hamster::admin {
 
@@ -142,7 +142,7 @@ Error rules_keep_changing() {
 struct MetDestination {
     transfer::Context context = {};
     std::unique_ptr<s3client::Client> client = {};
-    std::unique_ptr<transfer::Destination> destination = {};
+    std::unique_ptr<replication::Destination> destination = {};
 };
 
 Error destination_error(const proto::Remote& remote, const s3client::Failure& failure) {
@@ -153,16 +153,16 @@ Error destination_error(const proto::Remote& remote, const s3client::Failure& fa
 Task<Result<void>> open_for_admin(TransferCall* node, const ReplicatedBucket* found,
                                   std::string remote_bucket, std::uint64_t link,
                                   MetDestination* met) {
-    met->context = node->transfers->context_for_admin();
+    met->context = *node->transfers;
     met->context.options.answer_within_ms =
         std::min(met->context.options.answer_within_ms, kDestinationAnswersMs);
     CO_TRY_ASSIGN(met->client, transfer::client_for(met->context, found->remote));
-    transfer::LinkContext parts{.context = &met->context,
-                                .client = met->client.get(),
-                                .link = link,
-                                .bucket = found->id,
-                                .remote_bucket = std::move(remote_bucket)};
-    auto outcome = co_await transfer::open_destination(std::move(parts));
+    replication::LinkContext parts{.context = &met->context,
+                                   .client = met->client.get(),
+                                   .link = link,
+                                   .bucket = found->id,
+                                   .remote_bucket = std::move(remote_bucket)};
+    auto outcome = co_await replication::open_destination(std::move(parts));
     if (!outcome) co_return std::unexpected(destination_error(found->remote, outcome.error()));
     met->destination = std::move(*outcome);
     co_return Result<void>();
@@ -170,11 +170,11 @@ Task<Result<void>> open_for_admin(TransferCall* node, const ReplicatedBucket* fo
 
 // It is a result, and no error: whoever compares all buckets goes on with the next one.
 LinkComparison comparison_without_consent(const proto::Link& link, LinkTotals before) {
-    transfer::ComparedPage page;
+    replication::ComparedPage page;
     page.differences.push_back(
-        {.kind = transfer::Difference::Kind::kUncheckedBucket,
+        {.kind = replication::Difference::Kind::kUncheckedBucket,
          .text = fmt::format("The bucket {} does not follow yet: see `{}` at the second site.",
-                             link.bucket(), transfer::kSiteConsentHint)});
+                             link.bucket(), replication::kSiteConsentHint)});
     return link_comparison(page, std::move(before), false);
 }
 
@@ -282,7 +282,7 @@ Task<Result<proto::Command>> plan_giving_up(TransferCall* node, proto::Link link
             command.mutable_settle_copies()->set_link(link.number());
             for (const meta::PendingEntry& entry : owed) {
                 const std::string& why = entry.owed.failure();
-                if (why.empty() || why.starts_with(transfer::kWaitsForOlder)) continue;
+                if (why.empty() || why.starts_with(replication::kWaitsForOlder)) continue;
                 proto::SettleCopies::Item& item = *command.mutable_settle_copies()->add_items();
                 item.set_key(entry.key);
                 item.set_place(entry.place);
@@ -435,8 +435,7 @@ Task<Result<ReplicationReport>> get_replication(TransferCall* node, ReplicationQ
         node, [bucket = std::move(request.bucket), now_ms = node->metadata->stamp_now()](
                   const meta::View& view) { return replication_report(view, bucket, now_ms); });
     auto report = co_await std::move(reading);
-    const Result<void> may_send =
-        jobs::check_egress_gate(node->transfers->context_for_admin().egress_gate);
+    const Result<void> may_send = jobs::check_egress_gate(node->transfers->egress_gate);
     if (report && !may_send) {
         for (LinkReport& link : report->links) link.status.error = may_send.error().context;
     }
@@ -446,7 +445,7 @@ Task<Result<ReplicationReport>> get_replication(TransferCall* node, ReplicationQ
 Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparisonRequest request) {
     if (request.link.remote == meta::kSiteRemote && request.after.empty()) {
         // If the second site does not answer, the greeting says so.
-        (void)co_await transfer::wait_for_doubts(&node->transfers->context_for_admin());
+        (void)co_await sites::wait_for_doubts(node->transfers);
     }
     CO_TRY_ASSIGN(const ReplicatedBucket found, co_await load_chosen_links(node, request.link));
     if (found.links.size() > 1) {
@@ -458,7 +457,7 @@ Task<Result<LinkComparison>> verify_replication(TransferCall* node, LinkComparis
     const auto greeted =
         co_await open_for_admin(node, &found, link.remote_bucket(), link.number(), &met);
     if (!greeted && link.pairing() != 0 &&
-        greeted.error().context.contains(transfer::kSiteConsentHint)) {
+        greeted.error().context.contains(replication::kSiteConsentHint)) {
         co_return comparison_without_consent(link, request.totals.value_or(LinkTotals{}));
     }
     CO_TRY(greeted);

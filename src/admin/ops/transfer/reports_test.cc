@@ -4,8 +4,8 @@
 
 #include "admin/ops/transfer/import_report.h"
 #include "admin/ops/transfer/link_comparison.h"
-#include "transfer/import/counters.h"
-#include "transfer/replication/destination.h"
+#include "importer/counters.h"
+#include "replication/destination.h"
 
 namespace hamster::admin::reports_test {
 namespace {
@@ -53,7 +53,7 @@ TEST(ImportReports, APlaceThatNoPieceHasNamedIsRefused) {
 }
 
 TEST(ImportReports, EachCounterReachesJsonAndTheText) {
-    for (const transfer::ImportCounter& counter : transfer::import_counters()) {
+    for (const importer::ImportCounter& counter : importer::import_counters()) {
         ImportJob job{.stage = "compare"};
         counter.add(777, &job.counts);
         const ImportJob read = from_json<ImportJob>(to_json(job)).value();
@@ -69,8 +69,8 @@ TEST(ImportReports, ADryRunWarnsOfTooLittleRoom) {
 }
 
 TEST(LinkReports, TheVerdictIsOfAllPagesOrThereIsNone) {
-    using transfer::Difference;
-    const transfer::ComparedPage page{
+    using replication::Difference;
+    const replication::ComparedPage page{
         .equal = 1,
         .differences = {Difference::missing(), Difference::only_there(true),
                         Difference::only_there(false)},

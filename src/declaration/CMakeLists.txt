@@ -1,0 +1,11 @@
+hamster_room(declaration
+    SOURCES
+        file.cc file_buckets.cc file_entities.cc file_rules.cc form.cc form_protos.cc form_reader.cc
+        form_schema.cc form_table.cc form_writer.cc json_as_yaml.cc of_store.cc public_folders.cc
+        yaml_policy.cc yaml_reader.cc yaml_writer.cc
+    COLD .
+    DEPS hamster_sites hamster_replication ext_yaml)
+hamster_test(declaration
+    SOURCES
+        file_test.cc)
+hamster_fuzz(declaration SOURCE file_fuzz.cc DEPS hamster_declaration)

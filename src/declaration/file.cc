@@ -1,0 +1,188 @@
+#include "declaration/file.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "declaration/file_parts.h"
+#include "meta/schema/retention_limit.h"
+
+namespace hamster::declaration {
+
+namespace file_form {
+
+namespace {
+
+constexpr int kMaxRetentionField = proto::ClusterSettings::kMaxRetentionFieldNumber;
+
+Value word_named(std::string_view name, const Form& form) {
+    return word(
+        static_cast<std::uint64_t>(std::ranges::find(form.words, name) - form.words.begin()));
+}
+
+DeclaredCluster cluster_in(const Value& value) {
+    DeclaredCluster out{.line = value.line,
+                        .encrypts_all = value.switch_at("encrypt-all"),
+                        .root_quota = quota_at(value, "root-quota")};
+    out.named = store(value, form_of_file().at("settings"), &out.settings);
+    if (const Value* const most = value.find("max-retention")) {
+        out.named[kMaxRetentionField] = most->line;
+        const auto limit = meta::parse_retention_limit(most->text);
+        if (limit) *out.settings.mutable_max_retention() = *limit;
+    }
+    return out;
+}
+
+Value value_of_cluster(const DeclaredCluster& cluster) {
+    const proto::ClusterSettings& settings = cluster.settings;
+    Value out = shown(settings, form_of_file().at("settings"), &cluster.named);
+    if (cluster.named.contains(kMaxRetentionField)) {
+        out.put_text("max-retention",
+                     settings.has_max_retention() ? meta::text_of(settings.max_retention()) : "");
+    }
+    out.put_switch("encrypt-all", cluster.encrypts_all);
+    put_quota(&out, "root-quota", cluster.root_quota);
+    return out;
+}
+
+DeclaredWebhook webhook_in(const Value& value) {
+    DeclaredWebhook out{.line = value.line,
+                        .name = value.name,
+                        .url = value.secret_at("url"),
+                        .token = value.secret_at("token"),
+                        .signing_secret = value.secret_at("signing-secret"),
+                        .ca = value.text_at("ca")};
+    if (const auto dialect = value.number_at("dialect"))
+        out.dialect = form_in("webhooks").at("dialect").words[*dialect];
+    return out;
+}
+
+Value value_of_webhook(const DeclaredWebhook& webhook) {
+    Value out{.name = webhook.name};
+    out.put_secret("url", webhook.url);
+    if (webhook.dialect)
+        out.put("dialect", word_named(*webhook.dialect, form_in("webhooks").at("dialect")));
+    out.put_secret("token", webhook.token);
+    out.put_secret("signing-secret", webhook.signing_secret);
+    out.put_text("ca", webhook.ca);
+    return out;
+}
+
+DeclaredRemote remote_in(const Value& value) {
+    DeclaredRemote out{.line = value.line,
+                       .name = value.name,
+                       .url = value.text_at("url"),
+                       .access_key_id = value.text_at("access-key"),
+                       .secret_access_key = value.secret_at("secret-key"),
+                       .session_token = value.secret_at("session-token"),
+                       .region = value.text_at("region"),
+                       .ca = value.text_at("ca"),
+                       .virtual_hosted = value.switch_at("virtual-hosted"),
+                       .bytes_per_second = value.number_at("bytes-per-second")};
+    if (const Value* const accepted = value.find("accept")) {
+        out.accept.emplace();
+        for (const Value& one : accepted->items)
+            out.accept->emplace_back(form_in("remotes").at("accept").item->words[one.number]);
+    }
+    return out;
+}
+
+Value value_of_remote(const DeclaredRemote& remote) {
+    Value out{.name = remote.name};
+    out.put_text("url", remote.url);
+    out.put_text("access-key", remote.access_key_id);
+    out.put_secret("secret-key", remote.secret_access_key);
+    out.put_secret("session-token", remote.session_token);
+    out.put_text("region", remote.region);
+    out.put_text("ca", remote.ca);
+    out.put_switch("virtual-hosted", remote.virtual_hosted);
+    if (const auto rate = remote.bytes_per_second)
+        out.put("bytes-per-second", {.number = *rate, .is_word = *rate == 0});
+    if (remote.accept) {
+        Value& accepted = out.put("accept", {});
+        for (const std::string& name : *remote.accept)
+            accepted.items.push_back(word_named(name, *form_in("remotes").at("accept").item));
+    }
+    return out;
+}
+
+Declaration declaration_in(const Value& file, Faults* faults) {
+    Declaration out;
+    if (const Value* const settings = file.find("settings")) out.cluster = cluster_in(*settings);
+    for (const Value& key : file.items_at("master-keys"))
+        out.master_keys.push_back({key.line, key.name, key.switch_at("disabled")});
+    out.entities = entities_in(file, faults);
+    for (const Value& one : file.items_at("buckets")) out.buckets.push_back(bucket_in(one, faults));
+    for (const Value& one : file.items_at("webhooks")) out.webhooks.push_back(webhook_in(one));
+    for (const Value& one : file.items_at("remotes")) out.remotes.push_back(remote_in(one));
+    return out;
+}
+
+Value value_of_file(const Declaration& all) {
+    Value file;
+    file.put("settings", value_of_cluster(all.cluster));
+    const auto put_all = [&file](std::string_view section, const auto& things, auto value_of_one) {
+        Value& values = file.put(section, {});
+        for (const auto& one : things) values.items.push_back(value_of_one(one));
+    };
+    put_all("master-keys", all.master_keys, [](const DeclaredMasterKey& key) {
+        Value out{.name = key.name};
+        out.put_switch("disabled", key.disabled);
+        return out;
+    });
+    put_entities(all.entities, &file);
+    put_all("buckets", all.buckets, value_of);
+    put_all("webhooks", all.webhooks, value_of_webhook);
+    put_all("remotes", all.remotes, value_of_remote);
+    std::erase_if(file.items, [](const Value& section) { return section.items.empty(); });
+    return file;
+}
+
+DeclarationFile refused_file(DeclarationFault fault) { return {.faults = {std::move(fault)}}; }
+
+}  // namespace
+
+// The form of a user's quota has all fields.
+std::optional<proto::Quota> quota_at(const Value& value, std::string_view member) {
+    const Value* const found = value.find(member);
+    if (found == nullptr) return std::nullopt;
+    proto::Quota quota;
+    store(*found, form_in("users").at("quota"), &quota);
+    return quota;
+}
+
+void put_quota(Value* value, std::string_view member, const std::optional<proto::Quota>& quota) {
+    if (quota) value->put(member, shown(*quota, form_in("users").at("quota")));
+}
+
+}  // namespace file_form
+
+DeclarationFile read_declaration(std::string_view bytes, const ReferenceReader& references) {
+    using file_form::refused_file;
+    if (bytes.size() > kMaxDeclarationBytes) {
+        return refused_file({1, "the file is larger than " +
+                                    base::bytes_text(kMaxDeclarationBytes) + ": split it"});
+    }
+    auto text = base::normalize_text(bytes);
+    if (!text) return refused_file({1, text.error().context});
+    const auto tree = parse_yaml(*text);
+    if (!tree) return refused_file(tree.error());
+    // A failed `hamster export > FILE` leaves such a file, and so does a wrong mount.
+    if (tree->kind == Yaml::Kind::kNull)
+        return refused_file({1, "the file is empty. If it is to declare nothing, write {}"});
+    DeclarationFile out{.text = std::move(*text)};
+    const file_form::Value value = file_form::read_value(*tree, references, &out.faults);
+    out.declaration = file_form::declaration_in(value, &out.faults);
+    std::ranges::sort(out.faults, {}, [](const DeclarationFault& fault) {
+        return std::pair(fault.line, std::string_view(fault.text));
+    });
+    return out;
+}
+
+std::string declaration_text(const Declaration& declaration) {
+    return yaml_text(
+        file_form::written(file_form::value_of_file(declaration), file_form::form_of_file()));
+}
+
+}  // namespace hamster::declaration

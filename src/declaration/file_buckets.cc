@@ -1,0 +1,252 @@
+#include <algorithm>
+#include <utility>
+
+#include "declaration/file_parts.h"
+#include "declaration/yaml_policy.h"
+#include "meta/schema/object_lock.h"
+#include "s3/ops/bucket/bucket_tagging.h"
+#include "s3/ops/bucket/bucket_website.h"
+#include "s3/ops/tags.h"
+
+namespace hamster::declaration {
+
+namespace file_form {
+
+namespace {
+
+using proto::BucketSetting;
+
+constexpr std::pair<BucketSetting::SettingCase, std::string_view> kSettingNames[] = {
+    {BucketSetting::kTags, "tags"},
+    {BucketSetting::kCors, "cors"},
+    {BucketSetting::kLifecycle, "lifecycle"},
+    {BucketSetting::kEncryption, "encryption"},
+    {BucketSetting::kPolicy, "policy"},
+    {BucketSetting::kPublicAccess, "block-public-access"},
+    {BucketSetting::kOwnership, "object-ownership"},
+    {BucketSetting::kAcl, "acl"},
+    {BucketSetting::kNotifications, "notifications"},
+    {BucketSetting::kAuditReads, "audit-reads"},
+    {BucketSetting::kReplication, "replication"},
+    {BucketSetting::kReplicas, "accept-replicas"},
+    {BucketSetting::kWebsite, "website"},
+    {BucketSetting::kCompression, "compression"},
+};
+
+void take_bucket_tags(const Value& value, BucketSetting* out, Faults* faults) {
+    for (const Value& item : value.items) {
+        s3::ops::Tags alone;
+        alone.Add()->set_name(item.name);
+        alone[0].set_value(item.text);
+        const auto checked = s3::ops::check_tags(alone, s3::ops::kMaxBucketTags);
+        if (!checked) add_fault(faults, item.line, "tags: " + checked.error().message);
+        *out->mutable_tags()->add_tags() = alone[0];
+    }
+}
+
+void take_encryption(const Value& value, const Form& form, proto::Encryption* out, Faults* faults) {
+    store(value, form, out);
+    const bool has_key = !out->key_id().empty();
+    const bool is_kms = value.switch_at("kms").value_or(has_key);
+    out->set_kind(is_kms ? proto::Encryption::KMS : proto::Encryption::AES256);
+    if (has_key && !is_kms)
+        add_fault(faults, value.line, "encryption: only SSE-KMS has a key: remove `kms`");
+}
+
+void take_bucket_policy(const Value& value, const std::string& bucket, BucketSetting* out,
+                        Faults* faults) {
+    out->mutable_policy()->set_document(value.text);
+    const auto policy = access::parse_policy(value.text, access::PolicyKind::kBucket);
+    if (!value.is_good || !policy || access::check_bucket(*policy, bucket)) return;
+    if (const auto keys = access::check_keys(*policy); !keys) {
+        add_fault(faults, value.line, "policy: " + keys.error().what);
+        return;
+    }
+    add_fault(faults, value.line,
+              "policy: it can name only arn:aws:s3:::" + bucket + " and the objects in it");
+}
+
+void take_grants(const Value& value, const Form& form, BucketSetting* out, Faults* faults) {
+    for (const Value& item : value.items) {
+        store(item, *form.item, out->mutable_acl()->add_grants());
+        if (item.is_good && (item.find("user") == nullptr) == (item.find("group") == nullptr)) {
+            add_fault(faults, item.line, "acl: a grant needs either `user` or `group`");
+        }
+    }
+}
+
+void take_website(const Value& value, const Form& form, proto::Website* out, Faults* faults) {
+    store(value, form, out);
+    if (!value.is_good) return;
+    if (out->has_redirect_all() ? value.items.size() > 1 : out->index().empty()) {
+        add_fault(faults, value.line, "website: it needs `index`, or nothing but `redirect-all`");
+    } else if (const auto checked = s3::ops::check_website(*out); !checked) {
+        const std::string& why = checked.error().message;
+        add_fault(faults, value.line, "website: " + (why.empty() ? "S3 does not take it" : why));
+    }
+}
+
+// Without a row, public access is blocked, and most other things are off.
+std::uint64_t word_without_row(BucketSetting::SettingCase kind) {
+    if (kind == BucketSetting::kCompression) return kAsTheCluster;
+    return kind == BucketSetting::kPublicAccess ? 1 : 0;
+}
+
+BucketSetting setting_from(const Value& value, BucketSetting::SettingCase kind,
+                           const std::string& bucket, Faults* faults) {
+    const Form& form = form_in("buckets").at(value.name);
+    BucketSetting out;
+    if (value.is_word && value.number == word_without_row(kind)) return out;
+    switch (kind) {
+        case BucketSetting::kTags:
+            take_bucket_tags(value, &out, faults);
+            break;
+        case BucketSetting::kEncryption:
+            take_encryption(value, form, out.mutable_encryption(), faults);
+            break;
+        case BucketSetting::kPolicy:
+            take_bucket_policy(value, bucket, &out, faults);
+            break;
+        case BucketSetting::kPublicAccess:
+            store(value, form, out.mutable_public_access());
+            // {} or one switch that is off looks like less than it is.
+            if (value.is_good && !value.is_word && value.items.size() < form.fields.size() &&
+                std::ranges::none_of(value.items,
+                                     [](const Value& one) { return one.number != 0; })) {
+                add_fault(faults, value.line,
+                          "block-public-access: this would switch all four off. Name those that "
+                          "are on, or write false");
+            }
+            break;
+        case BucketSetting::kOwnership:
+            out.mutable_ownership()->set_rule(static_cast<proto::Ownership::Rule>(value.number));
+            break;
+        case BucketSetting::kAcl:
+            take_grants(value, form, &out, faults);
+            break;
+        case BucketSetting::kAuditReads:
+            out.mutable_audit_reads();
+            break;
+        case BucketSetting::kReplicas:
+            store(value, form, out.mutable_replicas());
+            break;
+        case BucketSetting::kWebsite:
+            take_website(value, form, out.mutable_website(), faults);
+            break;
+        case BucketSetting::kCompression:
+            out.mutable_compression()->set_mode(
+                static_cast<proto::Compression::Mode>(value.number));
+            break;
+        default:
+            return rules_in(value, kind, bucket, faults);
+    }
+    return out;
+}
+
+Value value_of_setting(const BucketSetting& setting, BucketSetting::SettingCase kind,
+                       const Form& form) {
+    Value out;
+    switch (setting.setting_case()) {
+        case BucketSetting::SETTING_NOT_SET:
+            return word(word_without_row(kind));
+        case BucketSetting::kPolicy:
+            return {.text = setting.policy().document()};
+        case BucketSetting::kOwnership:
+            return word(static_cast<std::uint64_t>(setting.ownership().rule()));
+        case BucketSetting::kAuditReads:
+            return word(1);
+        case BucketSetting::kReplicas:
+            return shown(setting.replicas(), form);
+        case BucketSetting::kWebsite:
+            return shown(setting.website(), form);
+        case BucketSetting::kCompression:
+            return word(static_cast<std::uint64_t>(setting.compression().mode()));
+        case BucketSetting::kEncryption:
+            out = shown(setting.encryption(), form);
+            if (setting.encryption().kind() == proto::Encryption::KMS && out.find("key") == nullptr)
+                out.put_switch("kms", true);
+            return out.items.empty() ? word(1) : out;
+        case BucketSetting::kPublicAccess:
+            out = shown(setting.public_access(), form);
+            if (out.items.size() == form.fields.size()) return word(1);
+            break;
+        case BucketSetting::kTags:
+            for (const proto::Pair& tag : setting.tags().tags())
+                out.put_text(tag.name(), tag.value());
+            break;
+        default:
+            out = value_of_rules(setting, form);
+    }
+    return out.items.empty() ? word(0) : out;
+}
+
+}  // namespace
+
+DeclaredBucket bucket_in(const Value& value, Faults* faults) {
+    DeclaredBucket out{.line = value.line,
+                       .name = value.name,
+                       .owner = value.text_at("owner"),
+                       .region = value.text_at("region"),
+                       .quota = quota_at(value, "quota")};
+    if (const auto state = value.number_at("versioning"))
+        out.versioning = static_cast<proto::Versioning>(*state);
+    if (const Value* const lock = value.find("lock"); lock != nullptr && lock->is_good) {
+        store(*lock, form_in("buckets").at("lock"), &out.lock.emplace());
+        if (!meta::is_valid(*out.lock))
+            add_fault(faults, lock->line, "lock: it needs either `days` or `years`");
+    }
+    if (const Value* const folders = value.find("public")) {
+        out.public_folders.emplace();
+        if (folders->number != 0) out.public_folders->emplace_back();
+        for (const Value& folder : folders->items) out.public_folders->push_back(folder.text);
+    }
+    for (const auto& [kind, name] : kSettingNames) {
+        const Value* const setting = value.find(name);
+        if (setting != nullptr)
+            out.settings[kind] = {setting->line, setting_from(*setting, kind, out.name, faults)};
+    }
+    return out;
+}
+
+Value value_of(const DeclaredBucket& bucket) {
+    const Form& form = form_in("buckets");
+    Value out{.name = bucket.name};
+    out.put_text("owner", bucket.owner);
+    out.put_text("region", bucket.region);
+    put_quota(&out, "quota", bucket.quota);
+    if (bucket.versioning)
+        out.put("versioning", word(static_cast<std::uint64_t>(*bucket.versioning)));
+    if (bucket.lock) {
+        const bool has_default = bucket.lock->mode() != proto::RETENTION_NONE;
+        out.put("lock", has_default ? shown(*bucket.lock, form.at("lock")) : word(0));
+    }
+    if (bucket.public_folders) {
+        Value& folders = out.put("public", {});
+        for (const std::string& folder : *bucket.public_folders)
+            folders.items.push_back({.text = folder});
+        if (std::ranges::count(*bucket.public_folders, "") > 0) out.put_switch("public", true);
+    }
+    for (const auto& [kind, name] : kSettingNames) {
+        const auto found = bucket.settings.find(kind);
+        if (found != bucket.settings.end())
+            out.put(name, value_of_setting(found->second.value, kind, form.at(name)));
+    }
+    return out;
+}
+
+}  // namespace file_form
+
+bool is_written_alike(const proto::BucketSetting& a, const proto::BucketSetting& b) {
+    const auto kind = std::max(a.setting_case(), b.setting_case());
+    // As JSON, which keeps the bytes of an id that is no UTF-8.
+    const auto text_of = [kind](const proto::BucketSetting& setting) {
+        DeclaredBucket bucket;
+        bucket.settings[kind] = {};
+        bucket.settings[setting.setting_case()].value = setting;
+        return policy_json(
+            file_form::written(file_form::value_of(bucket), file_form::form_in("buckets")));
+    };
+    return text_of(a) == text_of(b);
+}
+
+}  // namespace hamster::declaration

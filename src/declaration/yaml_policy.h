@@ -1,0 +1,23 @@
+// Converts an IAM or bucket policy between its JSON text and a YAML tree (yaml_tree.h), so that a
+// declaration file can contain policies as plain YAML. Both directions can keep line numbers, so
+// that an error in a policy points to its line in the file. No I/O.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "access/policy.h"
+#include "declaration/yaml_tree.h"
+
+namespace hamster::declaration {
+
+// Its lines are those of `json`.
+access::PolicyResult<Yaml> policy_tree(std::string_view json);
+
+// Returns JSON without whitespace. But if `lines` is given, each value gets its own line, and its
+// line number in the tree is appended to `lines`.
+std::string policy_json(const Yaml& tree, std::vector<std::uint32_t>* lines = nullptr);
+
+}  // namespace hamster::declaration

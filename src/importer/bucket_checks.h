@@ -1,0 +1,43 @@
+// The safety checks of an import about whole buckets, most of them made by its survey before
+// anything is copied. They detect that an import would replace another store's objects, bring back
+// this cluster's own replicas, exceed a quota or miss keys, and that a bucket is gone at the
+// source. They only read a view of the metadata.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "importer/listed.h"
+#include "meta/schema/quota.h"
+#include "meta/view/view.h"
+#include "proto/transfer.pb.h"
+
+namespace hamster::importer {
+
+// Returns why the bucket must be left out, if an import from another address has filled it and this
+// source has none of those bytes. This source's objects would then replace them.
+Result<std::optional<std::string>> from_another_store(const meta::View& view,
+                                                      const proto::Import& job,
+                                                      const proto::ImportBucket& bucket);
+// Whether replication has made one of these versions of the source from a version here. A copy has
+// a later date than its original, so it would come back on top of newer versions.
+Result<bool> has_own_copy(const meta::View& view, const base::BucketId& bucket,
+                          const KeyChunk& chunk);
+// Returns how the new versions would exceed the quota of the local bucket or of root; nullopt if
+// they would not. `growth` is that of the earlier buckets, and this bucket's is added to it.
+Result<std::optional<std::string>> beyond_quota(const meta::View& view,
+                                                const proto::ImportBucket& bucket,
+                                                meta::UsageAmount* growth);
+// The buckets here that an import from this address has filled, and that are not among the `names`
+// there, which are sorted. Not for a loop.
+Result<std::set<std::string>> gone_at_source(const meta::View& view, const std::string& url,
+                                             const std::vector<std::string>& names);
+// Why the listing of the source may lack keys. nullopt: no reason is known.
+std::optional<std::string> doubt_of_listing(const std::string& source_kind,
+                                            const proto::ImportBucket& bucket,
+                                            std::size_t page_size);
+
+}  // namespace hamster::importer

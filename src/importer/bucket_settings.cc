@@ -1,0 +1,375 @@
+#include "importer/bucket_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "access/public.h"
+#include "importer/differences.h"
+#include "importer/foreign_policy.h"
+#include "importer/source_settings.h"
+#include "meta/feed/values.h"
+#include "meta/schema/level.h"
+#include "meta/schema/retention_limit.h"
+#include "s3/front/bucket_name.h"
+#include "s3/ops/bucket/create_bucket.h"
+#include "s3/ops/encryption.h"
+
+namespace hamster::importer {
+
+namespace {
+
+// The commands that give a bucket the settings of its source. For one that is not here, `id` is
+// zero and they only show what would be done.
+class BucketSettingsPlanner {
+  public:
+    BucketSettingsPlanner(const transfer::Context* context, const meta::View* view,
+                          const SourceBucket* source)
+        : context_(context), view_(view), source_(source) {}
+
+    Result<void> run() {
+        TRY_ASSIGN(cluster_, view_->settings());
+        TRY_ASSIGN(const auto found, view_->bucket(source_->name));
+        plan.was_here = found.has_value();
+        if (found) {
+            here_ = *found;
+            id_ = base::BucketId::from_bytes(here_.bucket_id()).value_or(base::BucketId{});
+            TRY_ASSIGN(const auto counters, view_->counters(id_));
+            has_objects_ = counters.versions() + counters.objects() != 0;
+        }
+        if (source_->is_copy && !found)
+            return give_up(
+                "there is no such bucket here. Make it with the keys of its owner, or import "
+                "without -fetch-back: then root owns it");
+        if (!source_->is_copy && here_.owner().find_first_not_of('\0') != std::string::npos) {
+            return give_up(
+                "a user owns a bucket of this name here. If the source has a copy of it, use "
+                "-fetch-back. Else delete it first");
+        }
+        if (!found && !s3::is_valid_new_bucket_name(source_->name))
+            return give_up("S3 does not allow this name for a new bucket");
+        if (!here_.lifecycle_rests()) {
+            proto::RestLifecycle& rest = *commands.emplace_back().mutable_rest_lifecycle();
+            rest.set_bucket_id(here_.bucket_id());
+            rest.set_rests(true);
+        }
+        if (source_->is_copy) {
+            say(proto::Finding::NOTE,
+                "the source has a copy of this bucket, so its settings are neither taken nor "
+                "compared");
+            return {};
+        }
+        if (here_.has_acls()) lose("ACL: the bucket here has ACLs, which may give wider access");
+        versioning();
+        if (source_->lock) lock(*source_->lock);
+        for (const proto::BucketSetting& setting : source_->settings) {
+            TRY(take(setting));
+        }
+        return name_settings_only_here();
+    }
+
+    BucketPlan plan;
+    std::vector<proto::Command> commands;
+
+  private:
+    using Setting = proto::BucketSetting;
+
+    static std::string name_of(const Setting& setting) {
+        return meta::name_of_setting(static_cast<std::uint32_t>(setting.setting_case()));
+    }
+
+    static const char* warning_if_public(const Setting& setting) {
+        const auto policy =
+            access::parse_policy(setting.policy().document(), access::PolicyKind::kBucket);
+        return policy && access::is_public(*policy) ? ", and it is PUBLIC" : "";
+    }
+
+    void say(proto::Finding::Kind kind, std::string text) {
+        plan.findings.push_back(finding_about_bucket(kind, source_->name, std::move(text)));
+    }
+    void lose(std::string text) { say(proto::Finding::NOT_KEPT, std::move(text)); }
+    Result<void> give_up(std::string why) {
+        plan.is_possible = false;
+        say(proto::Finding::LEFT_OUT, std::move(why));
+        return {};
+    }
+
+    void versioning() {
+        const auto wanted = source_->lock ? proto::VERSIONING_ENABLED : source_->versioning;
+        if (wanted == here_.versioning()) {
+            if (wanted != proto::VERSIONING_NEVER) plan.settings.emplace_back("versioning");
+        } else if (wanted == proto::VERSIONING_NEVER ||
+                   here_.versioning() == proto::VERSIONING_ENABLED) {
+            say(proto::Finding::NOTE, "versioning: the bucket here keeps its own setting");
+        } else {
+            proto::SetVersioning& set = *commands.emplace_back().mutable_set_versioning();
+            set.set_bucket_id(here_.bucket_id());
+            set.set_versioning(wanted);
+            plan.settings.emplace_back("versioning");
+        }
+    }
+
+    void lock(proto::ObjectLock wanted) {
+        plan.settings.emplace_back("object-lock");
+        if (here_.has_lock() && here_.lock().SerializeAsString() == wanted.SerializeAsString())
+            return;
+        if (here_.lock().mode() != proto::RETENTION_NONE) {
+            lose("default retention: the bucket here has another one, which stays");
+            return;
+        }
+        if (const auto why =
+                meta::why_too_long(cluster_, wanted, context_->metadata->retention_now())) {
+            lose("default retention: " + *why);
+            if (here_.has_lock()) return;
+            wanted.Clear();
+        }
+        proto::SetObjectLock& set = *commands.emplace_back().mutable_set_object_lock();
+        set.set_bucket_id(here_.bucket_id());
+        *set.mutable_lock() = std::move(wanted);
+    }
+
+    [[nodiscard]] Result<std::optional<Setting>> present(Setting::SettingCase kind) const {
+        if (!plan.was_here) return std::nullopt;
+        return view_->setting(id_, kind);
+    }
+
+    void put(Setting setting) {
+        proto::PutBucketSetting& set = *commands.emplace_back().mutable_put_bucket_setting();
+        set.set_bucket_id(here_.bucket_id());
+        set.set_kind(static_cast<std::uint32_t>(setting.setting_case()));
+        *set.mutable_setting() = std::move(setting);
+    }
+
+    // Leaves in `document` what may hold here.
+    Result<void> admit_policy(std::string* document, bool is_set) {
+        const auto policy = access::parse_policy(*document, access::PolicyKind::kBucket);
+        const bool is_public = policy && access::is_public(*policy);
+        TRY_ASSIGN(const auto own, present(Setting::kPublicAccess));
+        const bool is_blocked =
+            cluster_.blocks_public_access() || (own && (own->public_access().blocks_policy() ||
+                                                        own->public_access().restricts_bucket()));
+        std::string denials = denials_in(*document);
+        if (denials == *document) return {};
+        if ((has_objects_ && !is_set) || (is_public && is_blocked)) {
+            lose(is_public && is_blocked
+                     ? "policy: what it allows. It is public, and public access is blocked here"
+                     : "policy: what it allows. It would open the objects that are here already");
+            *document = std::move(denials);
+            return {};
+        }
+        if (!is_public || is_set) return {};
+        say(proto::Finding::NOTE,
+            "the policy makes this bucket public, so Block Public Access does not hold for it");
+        if (own) return {};
+        Setting lifted;
+        lifted.mutable_public_access()->set_blocks_acls(true);
+        lifted.mutable_public_access()->set_ignores_acls(true);
+        put(std::move(lifted));
+        return {};
+    }
+
+    // An earlier import may have brought them, and the source has removed them since.
+    Result<void> name_settings_only_here() {
+        for (const auto kind : {Setting::kPolicy, Setting::kLifecycle, Setting::kEncryption,
+                                Setting::kCors, Setting::kTags, Setting::kWebsite}) {
+            if (std::ranges::count(source_->settings, kind, &Setting::setting_case) > 0) continue;
+            TRY_ASSIGN(const auto own, present(kind));
+            if (!own) continue;
+            say(proto::Finding::NOTE,
+                fmt::format("{}: the bucket here has this setting, but none comes from the source. "
+                            "It stays{}. If the source has removed it, delete it here too",
+                            name_of(*own), warning_if_public(*own)));
+            if (own->has_policy())
+                plan.findings.back().set_difference(std::string(difference::kPolicy));
+        }
+        return {};
+    }
+
+    void explain(const Setting& kept) {
+        if (kept.has_website()) {
+            say(proto::Finding::NOTE,
+                "website: nodes serve it with `serve -website`, and show only what is public here");
+        } else if (kept.compression().mode() == proto::Compression::ALSO_ENCRYPTED) {
+            say(proto::Finding::NOTE,
+                "compression: as at the source, also of encrypted objects. Their lengths tell of "
+                "their content");
+        }
+    }
+
+    Result<void> take(Setting setting) {
+        const std::string name = name_of(setting);
+        TRY_ASSIGN(const proto::Level level, view_->level());
+        if ((setting.has_website() && level.level() < meta::kWebsitesFrom) ||
+            (setting.has_compression() && level.level() < meta::kCompressesFrom)) {
+            lose(name + ": it needs a higher level. Finish the upgrade here, and import again");
+            return {};
+        }
+        TRY_ASSIGN(const auto own, present(setting.setting_case()));
+        if (setting.has_lifecycle())
+            setting.mutable_lifecycle()->set_day_ms(context_->s3->lifecycle_day_ms);
+        if (setting.has_encryption() && !s3::ops::check_master(*view_, setting.encryption())) {
+            lose(
+                fmt::format("encryption: the key `{}` cannot be used here. The cluster's own key "
+                            "takes its place. To keep the name, make such a key before the import",
+                            fit_for_report(setting.encryption().key_id())));
+            setting.mutable_encryption()->Clear();
+            setting.mutable_encryption()->set_kind(proto::Encryption::AES256);
+        }
+        if (setting.has_policy()) {
+            TRY(admit_policy(setting.mutable_policy()->mutable_document(), own.has_value()));
+            if (setting.policy().document().empty()) return {};
+        }
+        if (own && own->SerializeAsString() != setting.SerializeAsString()) {
+            lose(
+                fmt::format("{}: the bucket here has another setting. It stays{}. If the source "
+                            "has changed it, change it here too",
+                            name, warning_if_public(*own)));
+        } else if (!own && setting.has_lifecycle() && has_objects_) {
+            lose("lifecycle: the rules would delete objects that are here already");
+        } else {
+            plan.settings.push_back(name);
+            explain(setting);
+            if (!own) put(std::move(setting));
+        }
+        return {};
+    }
+
+    const transfer::Context* context_;
+    const meta::View* view_;
+    const SourceBucket* source_;
+    proto::ClusterSettings cluster_;
+    proto::Bucket here_;
+    base::BucketId id_{};
+    bool has_objects_ = false;
+};
+
+runtime::Task<Result<void>> commit_to_imported_bucket(const transfer::Context* context,
+                                                      proto::Command command,
+                                                      proto::Caller caller) {
+    *command.mutable_caller() = std::move(caller);
+    CO_TRY_ASSIGN(const proto::Answer answer,
+                  co_await context->metadata->propose(std::move(command)));
+    if (answer.status() == proto::Answer::OK) co_return Result<void>{};
+    co_return fail(Code::kConflict,
+                   fmt::format("the bucket cannot be set up here: {} {}",
+                               proto::Answer::Status_Name(answer.status()), answer.detail()));
+}
+
+s3client::Failure naming_bucket_right(s3client::Failure failure, std::string_view action) {
+    if (failure.code == "AccessDenied") failure.message = fmt::format("the key needs {}", action);
+    return failure;
+}
+
+void keep_source_document(const std::string& setting, const http::Head& head, std::string body,
+                          SourceDocuments* documents) {
+    // The block of a whole Hamster overrules what the bucket says.
+    if (head.find("x-hamster-blocks-public-access")) documents->refused.insert("publicAccessBlock");
+    if (const auto mode = head.find("x-hamster-compression")) documents->compression = *mode;
+    if (head.find("x-hamster-unset") || documents->refused.contains(setting)) return;
+    // A store that does not know the sub-resource may list the bucket instead.
+    if (!body.empty() && !body.contains("<ListBucketResult"))
+        documents->bodies[setting] = std::move(body);
+}
+
+// Only another API of AWS tells of the block for a whole account.
+void doubt_public_policy(const http::Head& head, const std::string& document, SourceBucket* bucket,
+                         SourceDocuments* documents) {
+    if (head.find("server") != "AmazonS3") return;
+    const auto policy = access::parse_policy(narrow_bucket_policy(document, bucket->name).document,
+                                             access::PolicyKind::kBucket);
+    if (!policy || !access::is_public(*policy)) return;
+    documents->refused.insert("publicAccessBlock");
+    bucket->findings.push_back(
+        finding_about_bucket(proto::Finding::NOT_KEPT, bucket->name,
+                             "policy: it is PUBLIC, and AWS does not say if the whole account "
+                             "blocks that. If the bucket "
+                             "is meant to be public, set the policy here yourself"));
+}
+
+}  // namespace
+
+runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const transfer::Context* context,
+                                                                  s3client::Client* source,
+                                                                  std::string name) {
+    static constexpr auto kAsked = std::to_array<std::string_view>(
+        {"versioning", "lifecycle", "encryption", "cors", "tagging", "policy", "publicAccessBlock",
+         "notification", "replication", "website", "acl"});
+    SourceBucket bucket{.name = name};
+    SourceDocuments documents;
+    for (const std::string_view asked : kAsked) {
+        if (context->is_stopping())
+            co_return std::unexpected(s3client::Failure{.message = "this node is stopping"});
+        const std::string setting(asked);
+        if (setting == "publicAccessBlock" && !documents.bodies.contains("policy")) continue;
+        s3client::Call call{.bucket = name, .max_answer_bytes = 2U << 20U};
+        call.query.push_back({.name = setting, .value = {}, .has_value = false});
+        auto answer = co_await source->ask(std::move(call));
+        if (answer) {
+            if (setting == "policy")
+                doubt_public_policy(answer->head, answer->body, &bucket, &documents);
+            keep_source_document(setting, answer->head, std::move(answer->body), &documents);
+            continue;
+        }
+        const s3client::Failure& failure = answer.error();
+        if (setting == "policy") documents.knows_policies = !failure.is_unsupported();
+        if (failure.is_unsupported()) continue;
+        if (setting == "versioning") {
+            co_return std::unexpected(naming_bucket_right(failure, "s3:GetBucketVersioning"));
+        }
+        if (failure.is_transient() || failure.is_key_refused()) co_return std::unexpected(failure);
+        if (failure.status == 404) continue;
+        documents.refused.insert(setting);
+        bucket.findings.push_back(finding_about_bucket(
+            proto::Finding::NOT_KEPT, name,
+            fmt::format("{}: it cannot be read, if there is any: {}", setting, failure.text())));
+    }
+    CO_TRY(take_source_documents(documents, &bucket));
+    if (bucket.versioning == proto::VERSIONING_NEVER) co_return bucket;  // locks need versions
+    s3client::Call call{.bucket = name, .max_answer_bytes = 2U << 20U};
+    call.query.push_back({.name = "object-lock", .value = {}, .has_value = false});
+    const auto lock = co_await source->ask(std::move(call));
+    if (lock) {
+        CO_TRY(take_source_lock(lock->body, &bucket));
+    } else if (!lock.error().is_unsupported() &&
+               !lock.error().code.starts_with("ObjectLockConfigurationNotFound")) {
+        co_return std::unexpected(
+            naming_bucket_right(lock.error(), "s3:GetBucketObjectLockConfiguration"));
+    }
+    co_return bucket;
+}
+
+Result<BucketPlan> plan_bucket(const transfer::Context& context, const meta::View& view,
+                               const SourceBucket& source) {
+    BucketSettingsPlanner planner(&context, &view, &source);
+    TRY(planner.run());
+    return std::move(planner.plan);
+}
+
+runtime::Task<Result<BucketPlan>> make_bucket(const transfer::Context* context, SourceBucket source,
+                                              proto::Caller caller) {
+    auto view = co_await context->metadata->view();
+    CO_TRY(view);
+    CO_TRY_ASSIGN(const BucketPlan first, plan_bucket(*context, *view, source));
+    if (!first.is_possible) co_return first;
+    if (!first.was_here) {
+        std::array<std::byte, 16> random{};
+        context->world->random.fill(random);
+        const base::BucketId id{base::uuid_v7(context->metadata->stamp_now(), random)};
+        CO_TRY_ASSIGN(proto::Command create,
+                      s3::ops::plan_bucket_of_root(*view, source.name, context->s3->region, id));
+        CO_TRY(co_await commit_to_imported_bucket(context, std::move(create), caller));
+        view = co_await context->metadata->view();
+        CO_TRY(view);
+    }
+    BucketSettingsPlanner planner(context, &*view, &source);
+    CO_TRY(planner.run());
+    for (proto::Command& command : planner.commands) {
+        CO_TRY(co_await commit_to_imported_bucket(context, std::move(command), caller));
+    }
+    planner.plan.was_here = first.was_here;
+    co_return std::move(planner.plan);
+}
+
+}  // namespace hamster::importer

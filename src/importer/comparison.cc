@@ -1,0 +1,215 @@
+#include "importer/comparison.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <string_view>
+
+#include "base/encoding.h"
+#include "crypto/digest.h"
+#include "transfer/observed_version.h"
+
+namespace hamster::importer {
+
+namespace {
+
+// As in meta::is_same_version(): within a second, a null version is not fetched again.
+std::uint64_t compared_date_of(const s3client::ListedVersion& version) {
+    return version.id.empty() ? version.modified_ms / 1000 * 1000 : version.modified_ms;
+}
+
+transfer::ObservedVersion seen_by_import(const s3client::ListedVersion& version) {
+    transfer::ObservedVersion seen = transfer::observed_in_listing(version);
+    seen.modified_ms = compared_date_of(version);
+    return seen;
+}
+
+void name_unreadable(const ComparedVersion& here, ImportTally* tally) {
+    tally->find(proto::Finding::DIFFERENT, here.listed,
+                "its bytes cannot be read here: see `hamster objects -lost`. They have not come "
+                "back: " +
+                    here.unreadable);
+}
+
+void judge_matching_versions(const s3client::ListedVersion& there, const ComparedVersion& here,
+                             bool is_in_order, ImportTally* tally) {
+    transfer::VersionComparison found =
+        transfer::compare_versions(seen_by_import(there), seen_by_import(here.listed));
+    const bool is_overwritten = here.is_written_here && !found.is_equal();
+    if (!is_in_order) found.add_wrong_order();
+    if (!here.unreadable.empty()) {
+        name_unreadable(here, tally);
+    } else if (found.is_equal()) {
+        proto::ImportCounts& counts = tally->counts;
+        counts.set_equal(counts.equal() + 1);
+        counts.set_equal_bytes(counts.equal_bytes() + (there.is_marker ? 0 : there.size));
+    } else if (is_overwritten) {
+        tally->find(proto::Finding::WRITTEN_HERE, there,
+                    "a client has written it here, and it stays: " + found.text(),
+                    difference::kWrittenHere);
+    } else {
+        tally->find(proto::Finding::DIFFERENT, there, found.text());
+    }
+}
+
+// Why mirroring leaves it. Empty: it does not.
+std::string_view obstacle_to_removal(const ComparedVersion& here, const ComparisonOptions& terms) {
+    if (terms.is_copy) return "the source has only a copy of this bucket";
+    if (here.provenance == Provenance::kOther) return "no import from this address has brought it";
+    if (here.provenance == Provenance::kUnmarked && !terms.takes_unmarked) {
+        return "an earlier release has imported it, and it is not known from where. If it was this "
+               "store, add -unmarked";
+    }
+    return here.is_locked ? "it is locked here" : "";
+}
+
+void list_removal(const ComparedVersion& here, const ComparisonOptions& terms, ImportTally* tally) {
+    if (here.is_written_here) return;
+    const std::string_view obstacle = obstacle_to_removal(here, terms);
+    if (obstacle.empty()) {
+        tally->find(proto::Finding::TO_REMOVE, here.listed,
+                    here.listed.is_marker   ? "a delete marker"
+                    : here.listed.is_latest ? "the current version"
+                                            : "an older version");
+    } else {
+        tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
+                    fmt::format("it stays: {}", obstacle));
+    }
+}
+
+// Whether a client that names no version gets another answer because of it.
+bool changes_answer(const ComparedVersion& here, bool is_live_there) {
+    return here.listed.is_latest && (is_live_there || !here.listed.is_marker);
+}
+
+void judge_written_here(const ComparedVersion& here, bool is_live_there,
+                        const ComparisonOptions& terms, ImportTally* tally) {
+    const bool covers = is_live_there && here.listed.is_latest;
+    if (covers && here.expires_only_here && !terms.is_copy) {
+        return tally->find(proto::Finding::DIFFERENT, here.listed,
+                           "this delete marker of a lifecycle rule hides the object here. At the "
+                           "source no such rule expires it. Give the bucket the rules of the "
+                           "source, and delete this version here");
+    }
+    const std::string text =
+        fmt::format("{}{}",
+                    here.is_of_lifecycle ? "a lifecycle rule has made this delete marker here"
+                                         : "a client has written it here",
+                    covers ? ". It covers the current version of the source" : "");
+    const auto kind = here.is_of_lifecycle ? difference::kExpired : difference::kWrittenHere;
+    tally->find(proto::Finding::WRITTEN_HERE, here.listed, text,
+                changes_answer(here, is_live_there) ? kind : "");
+}
+
+void judge_only_here(const ComparedVersion& here, bool is_live_there,
+                     const ComparisonOptions& terms, ImportTally* tally) {
+    if (terms.lists_removals) return list_removal(here, terms, tally);
+    if (terms.is_copy && !here.unreadable.empty()) return name_unreadable(here, tally);
+    if (here.is_written_here) return judge_written_here(here, is_live_there, terms, tally);
+    if (!changes_answer(here, is_live_there)) {
+        return tally->find(proto::Finding::DELETED_AT_SOURCE, here.listed,
+                           "the source does not have it any more; it stays here");
+    }
+    std::string_view what = "this object, but here it is still served";
+    if (is_live_there) {
+        what = here.listed.is_marker
+                   ? "this delete marker. Here it still hides the object"
+                   : "this version, and serves an older one. Here it is still the current one";
+    }
+    const std::string_view obstacle = obstacle_to_removal(here, terms);
+    tally->find(terms.keeps_deleted ? proto::Finding::DELETED_AT_SOURCE : proto::Finding::DIFFERENT,
+                here.listed,
+                fmt::format("the source has removed {}. -mirror {}{}", what,
+                            obstacle.empty() ? "removes it" : "leaves it: ", obstacle),
+                difference::kDeleted);
+}
+
+void judge_only_there(const s3client::ListedVersion& there, const ComparisonOptions& terms,
+                      ImportTally* tally) {
+    if (terms.fetches_back && there.is_marker) {
+        tally->find(proto::Finding::NOTE, there, "this delete marker is not fetched back",
+                    difference::kDeleted);
+    } else {
+        tally->find(proto::Finding::MISSING, there, "only the source has it");
+    }
+}
+
+}  // namespace
+
+void compare_sides(ComparedSide* source, ComparedSide* own, ImportTally* tally,
+                   const ComparisonOptions& terms) {
+    std::vector<ComparedVersion>& there = source->versions;
+    std::vector<ComparedVersion>& here = own->versions;
+    std::map<std::string_view, std::size_t> unmatched;
+    for (std::size_t i = 0; i < here.size(); ++i) unmatched.emplace(here[i].listed.id, i);
+
+    // Both sides are judged up to their last version that the other one has too.
+    std::map<std::size_t, std::size_t> partners;
+    std::vector<std::size_t> matched;
+    std::size_t there_end = 0;
+    for (std::size_t i = 0; i < there.size(); ++i) {
+        const auto partner = unmatched.find(there[i].listed.id);
+        if (partner == unmatched.end()) continue;
+        partners.emplace(i, partner->second);
+        matched.push_back(partner->second);
+        unmatched.erase(partner);
+        there_end = i + 1;
+    }
+    std::ranges::sort(matched);
+    std::size_t here_end = matched.empty() ? 0 : matched.back() + 1;
+    // And to their end, if the other one has nothing more that could be a partner.
+    if (!own->has_more) there_end = there.size();
+    if (!source->has_more) here_end = here.size();
+    if (there_end == 0 && here_end == 0 && !there.empty() && !here.empty()) {
+        // Nothing in common so far. The side that ends later has no partners further down.
+        if (there.back().listed.modified_ms >= here.back().listed.modified_ms) {
+            there_end = there.size();
+        } else {
+            here_end = here.size();
+        }
+    }
+
+    // A fetch undoes the moves of a second site, which follows that only afterwards.
+    const bool is_reordered = terms.fetches_back && std::ranges::any_of(there, [](const auto& one) {
+                                  return one.listed.is_moved_up;
+                              });
+    std::size_t rank = 0;
+    for (std::size_t i = 0; i < there_end && !terms.lists_removals; ++i) {
+        if (const auto partner = partners.find(i); partner != partners.end()) {
+            // The current version must be the first one, whatever order the source lists in.
+            const bool is_buried = there[i].listed.is_latest && !there.front().listed.is_latest;
+            const bool is_in_order = matched[rank++] == partner->second && !is_buried;
+            judge_matching_versions(there[i].listed, here[partner->second],
+                                    is_in_order || is_reordered, tally);
+        } else {
+            judge_only_there(there[i].listed, terms, tally);
+        }
+    }
+    const bool is_live_there =
+        !there.empty() && there.front().listed.is_latest && !there.front().listed.is_marker;
+    for (std::size_t i = 0; i < here_end; ++i) {
+        if (!std::ranges::binary_search(matched, i))
+            judge_only_here(here[i], is_live_there, terms, tally);
+    }
+    there.erase(there.begin(), there.begin() + static_cast<std::ptrdiff_t>(there_end));
+    here.erase(here.begin(), here.begin() + static_cast<std::ptrdiff_t>(here_end));
+}
+
+std::string extend_hash_chain(const std::string& digest, const s3client::ListedVersion& version) {
+    std::string bytes = digest;
+    const auto put_text = [&bytes](std::string_view text) {
+        base::put_be32(bytes, static_cast<std::uint32_t>(text.size()));
+        bytes += text;
+    };
+    put_text(version.key);
+    put_text(version.id);
+    put_text(version.is_marker ? std::string_view() : version.etag);
+    bytes += version.is_marker ? '\1' : '\0';
+    base::put_be64(bytes, compared_date_of(version));
+    base::put_be64(bytes, version.is_marker ? 0 : version.size);
+    return crypto::sha256(base::as_bytes(bytes));
+}
+
+}  // namespace hamster::importer

@@ -1,0 +1,388 @@
+#include "importer/copier.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/reached.h"
+#include "importer/provenance.h"
+#include "importer/read_back.h"
+#include "importer/walks.h"
+#include "meta/schema/origin.h"
+#include "meta/view/feed.h"
+#include "meta/view/named_versions.h"
+#include "s3/ops/encryption.h"
+
+namespace hamster::importer {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kVanishedAtSource = "the source has deleted it while the import ran";
+constexpr std::string_view kConflictingVersionStays =
+    "another version has its key and id here, and stays. If that of the source is right, delete "
+    "the one here and import again";
+
+std::string text_of_fetch_fault(const FetchFault& fault) {
+    if (!fault.here) return "it cannot be read at the source: " + fault.there.text();
+    const std::string_view message = fault.here->message;
+    return fmt::format("it cannot be stored here: {}",
+                       message.empty() ? s3::row_of(fault.here->code).message : message);
+}
+
+// The id of a marker by which a rule here has expired an imported version, if `newest` is still to
+// come. Not a null marker: by the time of its removal, a client's version could have its name.
+std::optional<std::string> stale_expiry(const meta::View& view, const base::BucketId& bucket,
+                                        const s3client::ListedVersion& newest) {
+    if (newest.is_marker || newest.id.empty()) return std::nullopt;
+    const auto here =
+        meta::named_version(view, bucket, newest.key, meta::name_of_origin(newest.id));
+    if (!here || here->has_value()) return std::nullopt;
+    meta::ListQuery query;
+    query.prefix = newest.key;
+    query.limit = 2;
+    auto page = view.list_versions(bucket, query, std::nullopt);
+    if (!page) return std::nullopt;
+    std::vector<meta::VersionEntry>& top = page->entries;
+    std::erase_if(top, [&newest](const auto& entry) { return entry.key != newest.key; });
+    if (top.empty() || (top.size() > 1 && !top[1].version.has_origin())) return std::nullopt;
+    const proto::Version& marker = top[0].version;
+    if (!marker.is_of_lifecycle() || meta::name_of(marker).is_zero()) return std::nullopt;
+    return marker.version_id();
+}
+
+// Puts a version below the lifecycle marker that has hidden it here. As the source's current one,
+// it would take that marker away.
+void stay_below_expiry(const meta::View& view, const base::BucketId& bucket, const std::string& key,
+                       proto::Foreign* foreign) {
+    if (!foreign->newer().empty()) return;
+    const auto top = view.newest(bucket, key).value_or(std::nullopt);
+    if (top && top->is_of_lifecycle() && top->modified_ms() >= foreign->modified_ms()) {
+        foreign->set_newer(std::string(meta::name_of(*top).view()));
+    }
+}
+
+// Then a recovery, or a restored backup, may have lost a change that a copy still has.
+bool is_as_recovered(const meta::View& view, const proto::Version& version) {
+    const auto setbacks = meta::feed_jumps(view.recoveries().value_or(proto::Recoveries()));
+    if (setbacks.empty()) return false;
+    const proto::ChangeDates& dates = version.changed();
+    return std::max({version.has_origin() ? version.modified_ms() : meta::made_stamp_of(version),
+                     dates.tags_ms(), dates.hold_ms(), dates.retention_ms()}) <
+           setbacks.back().at_ms();
+}
+
+// Whether it is here now.
+bool count_taken(const s3::ops::ForeignWriteResult& taken, const VersionFetch& fetch,
+                 const s3client::ListedVersion& listed, ImportTally* tally) {
+    using Kind = s3::ops::ForeignWriteResult::Result;
+    proto::ImportCounts& counts = tally->counts;
+    if (taken.result == Kind::kStored) {
+        counts.set_copied(counts.copied() + 1);
+        counts.set_copied_bytes(counts.copied_bytes() + (listed.is_marker ? 0 : listed.size));
+        counts.set_locked(counts.locked() + (fetch.is_locked() ? 1 : 0));
+    } else if (taken.result == Kind::kUpdated) {
+        counts.set_updated(counts.updated() + 1);
+    } else if (taken.result == Kind::kUnchanged) {
+        counts.set_unchanged(counts.unchanged() + 1);
+    } else {
+        tally->find(proto::Finding::LEFT_OUT, listed, kConflictingVersionStays);
+        return false;
+    }
+    if (!fetch.left_out().empty()) tally->find(proto::Finding::LEFT_OUT, listed, fetch.left_out());
+    if (!taken.note.empty()) tally->find(proto::Finding::NOTE, listed, taken.note);
+    return true;
+}
+
+}  // namespace
+
+VersionCopier::VersionCopier(ImportRun* run, const proto::ImportBucket& bucket,
+                             const base::BucketId& id, const std::string& source_kind)
+    : run_(run),
+      id_(id),
+      s3_(run->context().for_s3()),
+      intake_(&s3_, bucket.name(), id, run->caller()),
+      place_{.run = run,
+             .intake = &intake_,
+             .bucket = bucket.name(),
+             .has_versions = lists_versions(bucket),
+             .always_counts_tags = source_kind == "MinIO" || source_kind == "Garage",
+             .shows_counted_tags = source_kind == "MinIO" || source_kind == "Garage" ||
+                                   source_kind == "Hamster" || source_kind == "AWS",
+             .has_lock = bucket.has_lock(),
+             .is_copy = run->reads_copy_of(bucket.name()),
+             .mark = run->has_level_of_sites() ? mark_of_source(run->row().url()) : 0} {
+    intake_.hash_in_batches();
+}
+
+std::vector<std::size_t> VersionCopier::present_of(const KeyChunk& chunk) const {
+    std::vector<std::size_t> present;
+    if (chunk.versions.size() == 1) return present;  // there is no order to choose
+    const meta::View view = run_->context().metadata->here();
+    for (std::size_t index = 0; index < chunk.versions.size(); ++index) {
+        const s3client::ListedVersion& listed = chunk.versions[index];
+        const auto here =
+            meta::named_version(view, id_, listed.key, meta::name_of_origin(listed.id))
+                .value_or(std::nullopt);
+        if (here && meta::is_same_version(*here, foreign_of_listed(listed),
+                                          listed.is_marker ? 0 : listed.size)) {
+            present.push_back(index);
+        }
+    }
+    return present;
+}
+
+Task<void> VersionCopier::copy(const KeyChunk* chunk, ImportTally* tally) {
+    constexpr int kMostOverwrites = 5;
+    if (place_.has_versions && !chunk->newer && !run_->row().fetches_back())
+        co_await remove_stale_expiry(&chunk->versions.front());
+    std::optional<std::string> last_here;  // a better neighbour than one that was left out
+    const std::string& key = chunk->versions.front().key;
+    std::optional<std::string> oldest_here;
+    if (auto carried = oldest_here_.extract(key); carried && chunk->newer) {
+        base::reached("transfer.import-key-spans-pages");
+        last_here = oldest_here = std::move(carried.mapped());
+    }
+    std::size_t oldest_index = 0;
+    const std::vector<std::size_t> present = present_of(*chunk);
+    const std::size_t newest_here = present.empty() ? chunk->versions.size() : present.front();
+    const std::size_t hiding = hiding_markers(*chunk);
+    for (const std::size_t index : storing_order(*chunk, newest_here)) {
+        if (index < hiding) continue;
+        s3client::ListedVersion listed = chunk->versions[index];
+        proto::Foreign foreign = foreign_of_listed(listed);
+        name_neighbours(*chunk, index, &foreign);
+        if (const auto below = std::ranges::upper_bound(present, index); below != present.end()) {
+            foreign.set_older(std::string(meta::name_of_origin(chunk->versions[*below].id).view()));
+        }
+        const bool descends = chunk->newer || index >= newest_here;
+        if (!chunk->newer && index == newest_here) last_here.reset();
+        if (last_here) *(descends ? foreign.mutable_newer() : foreign.mutable_older()) = *last_here;
+        Fate fate = co_await copy_version(&listed, std::move(foreign), tally);
+        if (fate == Fate::kHere) last_here = meta::name_of_origin(listed.id).view();
+        if (fate == Fate::kHere && index >= oldest_index) {
+            oldest_index = index;
+            oldest_here = last_here;
+        }
+        for (int overwrites = 1; fate == Fate::kOverwritten; ++overwrites) {
+            auto fresh = co_await list_again(listed.key);
+            if (!fresh) {
+                tally->find(proto::Finding::NOTE, listed, kVanishedAtSource);
+                break;
+            }
+            if (overwrites > kMostOverwrites) {
+                tally->find(proto::Finding::LEFT_OUT, listed,
+                            "it is never as the source has just listed it: import again when "
+                            "nobody writes it");
+                break;
+            }
+            listed = std::move(*fresh);
+            fate = co_await copy_version(&listed, foreign_of_listed(listed), tally);
+        }
+        if (run_->is_over()) co_return;
+        ++run_->versions_done;
+    }
+    if (chunk->older && oldest_here) oldest_here_[key] = std::move(*oldest_here);
+}
+
+Task<void> VersionCopier::remove_stale_expiry(const s3client::ListedVersion* newest) {
+    for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+        const auto marker = stale_expiry(run_->context().metadata->here(), id_, *newest);
+        if (!marker) co_return;
+        proto::Command command;
+        *command.mutable_caller() = run_->caller();
+        proto::DeleteObject& removal = *command.mutable_delete_object();
+        removal.set_bucket_id(std::string(id_.view()));
+        removal.set_key(newest->key);
+        removal.set_version_id(*marker);
+        const auto answer = co_await run_->context().metadata->propose(std::move(command));
+        if (answer) co_return;
+        co_await run_->back_off(failures,
+                                "cannot remove a delete marker here: " + answer.error().context);
+    }
+}
+
+std::size_t VersionCopier::hiding_markers(const KeyChunk& chunk) const {
+    if (!run_->row().fetches_back() || chunk.newer) return 0;
+    const auto newest = run_->context()
+                            .metadata->here()
+                            .newest(id_, chunk.versions.front().key)
+                            .value_or(std::nullopt);
+    if (!newest || newest->delete_marker()) return 0;
+    const auto object =
+        std::ranges::find(chunk.versions, false, &s3client::ListedVersion::is_marker);
+    return static_cast<std::size_t>(object - chunk.versions.begin());
+}
+
+std::optional<VersionCopier::Fate> VersionCopier::settle_here(const s3client::ListedVersion& listed,
+                                                              std::optional<proto::Version>* here,
+                                                              ImportTally* tally) const {
+    if (!here->has_value()) return std::nullopt;
+    const proto::Version& own = **here;
+    const bool fetches_back = run_->row().fetches_back();
+    if (meta::is_same_version(own, foreign_of_listed(listed), listed.is_marker ? 0 : listed.size)) {
+        // An earlier run may have brought it without its locks, or under another key.
+        const bool is_as_fetched =
+            provenance_of(own, place_.mark) == Provenance::kThisSource && !own.has_changed();
+        if (!fetches_back || is_as_fetched ||
+            is_as_recovered(run_->context().metadata->here(), own))
+            return std::nullopt;
+        tally->counts.set_unchanged(tally->counts.unchanged() + 1);
+        return Fate::kHere;
+    }
+    if (listed.id.empty() && own.has_origin() && !fetches_back) {
+        here->reset();
+        return std::nullopt;
+    }
+    if (own.has_origin() || !run_->accepts(difference::kWrittenHere)) {
+        tally->find(proto::Finding::LEFT_OUT, listed, kConflictingVersionStays);
+    }
+    return Fate::kNotHere;
+}
+
+void VersionCopier::name_losses(const VersionFetch& fetch, const s3client::ListedVersion& listed,
+                                ImportTally* tally) {
+    for (const NotKept& lost : fetch.not_kept()) {
+        if (lost.difference == difference::kAcls && !std::exchange(place_.reads_acls, false))
+            continue;
+        tally->find(proto::Finding::NOT_KEPT, listed, lost.text, lost.difference);
+    }
+    if (listed.is_marker || !fetch.left_out().empty()) return;
+    meta::Group* const metadata = run_->context().metadata;
+    const auto here =
+        meta::named_version(metadata->here(), id_, listed.key, meta::name_of_origin(listed.id))
+            .value_or(std::nullopt);
+    // The comparison names a version that has been deleted or replaced since.
+    if (!here || !meta::is_same_version(*here, fetch.version().foreign, listed.size)) return;
+    if (!s3::ops::check_master(metadata->here(), here->encryption())) {
+        tally->find(
+            proto::Finding::DIFFERENT, listed,
+            "its key cannot be used here, so no client can read it: see `hamster kms key list`");
+    }
+    for (const NotKept& lost :
+         read_back(fetch.version().version, *here, metadata->retention_now())) {
+        tally->find(proto::Finding::NOT_KEPT, listed, lost.text, lost.difference);
+    }
+}
+
+Task<VersionCopier::Fate> VersionCopier::copy_version(const s3client::ListedVersion* listed,
+                                                      proto::Foreign foreign, ImportTally* tally) {
+    if (const std::string obstacle = run_->obstacle_to(*listed); !obstacle.empty()) {
+        tally->find(proto::Finding::LEFT_OUT, *listed, obstacle);
+        co_return Fate::kNotHere;
+    }
+    // If this is out of date, the intake finds out.
+    auto here = meta::named_version(run_->context().metadata->here(), id_, listed->key,
+                                    meta::name_of_origin(listed->id))
+                    .value_or(std::nullopt);
+    if (const auto fate = settle_here(*listed, &here, tally)) co_return *fate;
+    if (run_->row().fetches_back())
+        stay_below_expiry(run_->context().metadata->here(), id_, listed->key, &foreign);
+    VersionFetch fetch(&place_, *listed, std::move(foreign));
+    std::uint32_t strikes = 0;
+    for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+        co_await run_->throttle().take(0);
+        const auto taken = co_await fetch.attempt(here);
+        if (taken) {
+            run_->note_success();
+            if (auto proven = fetch.proven_call()) proven_ = std::move(proven);
+            if (!count_taken(*taken, fetch, *listed, tally)) break;
+            name_losses(fetch, *listed, tally);
+            co_return Fate::kHere;
+        }
+        if (run_->is_over()) break;
+        const s3client::Failure& there = taken.error().there;
+        if (there.status == 412 && listed->id.empty()) {
+            co_await fetch.abandon();
+            co_return Fate::kOverwritten;
+        }
+        if (there.code == "NoSuchKey" || there.code == "NoSuchVersion" ||
+            (there.status == 404 && there.code.empty() && here)) {
+            co_await fetch.abandon();
+            tally->find(proto::Finding::NOTE, *listed, kVanishedAtSource);
+            break;
+        }
+        if (fetch.has_got_further()) {
+            strikes = 0;
+            failures = 1;
+        }
+        const std::string verdict = co_await verdict_on(taken.error(), &strikes);
+        if (!verdict.empty()) {
+            co_await fetch.abandon();
+            tally->find(proto::Finding::LEFT_OUT, *listed, verdict, taken.error().difference);
+            break;
+        }
+        co_await run_->back_off(failures, text_of_fetch_fault(taken.error()),
+                                fmt::format("{}/{}", place_.bucket, listed->key.substr(0, 200)));
+    }
+    co_return Fate::kNotHere;
+}
+
+Task<std::string> VersionCopier::verdict_on(FetchFault fault, std::uint32_t* strikes) {
+    // A refusal is asked about twice: the key pair may have come back just before the probe.
+    constexpr std::uint32_t kStrikesIfRefused = 2;
+    constexpr std::uint32_t kStrikesIfBroken = 8;
+    // Without a version that could be read, only a listing shows that the source works.
+    constexpr std::uint32_t kStrikesIfUnproven = 16;
+    if (fault.here) {
+        if (fault.here->code == s3::ErrorCode::kNoSuchBucket) {
+            run_->fail(
+                fmt::format("the bucket {} was deleted here: import it again", place_.bucket));
+        }
+        // Somebody may have aborted the upload: the next attempt begins another.
+        const bool may_pass =
+            s3::ops::is_transient(*fault.here) ||
+            (fault.here->code == s3::ErrorCode::kNoSuchUpload && ++*strikes < kStrikesIfBroken);
+        co_return may_pass ? "" : text_of_fetch_fault(fault);
+    }
+    const s3client::Failure& there = fault.there;
+    run_->note_failure(there);
+    if (there.status == 429 || there.code == "SlowDown") co_return "";
+    const bool works = co_await source_works();
+    *strikes = works ? *strikes + 1 : 0;
+    const std::uint32_t if_broken = proven_ ? kStrikesIfBroken : kStrikesIfUnproven;
+    const bool may_pass = there.is_transient() || there.is_key_refused();
+    co_return *strikes < (may_pass ? if_broken : kStrikesIfRefused) ? ""
+                                                                    : text_of_fetch_fault(fault);
+}
+
+Task<bool> VersionCopier::source_works() {
+    if (proven_) {
+        const auto answer = co_await run_->source()->open(*proven_);
+        if (answer) co_return true;
+        const unsigned status = answer.error().status;
+        if (answer.error().is_transient() || answer.error().is_key_refused() || status == 403) {
+            co_return false;
+        }
+        proven_.reset();  // that version has been deleted or overwritten
+    }
+    const s3client::Listing listing{
+        .bucket = place_.bucket, .limit = 1, .has_versions = place_.has_versions};
+    const auto page = co_await s3client::list_versions(run_->source(), listing);
+    co_return page || page.error().code == "NoSuchBucket";
+}
+
+Task<std::optional<s3client::ListedVersion>> VersionCopier::list_again(std::string key) {
+    // What was written last comes first.
+    const s3client::Listing listing{.bucket = place_.bucket,
+                                    .prefix = key,
+                                    .limit = place_.has_versions ? 1000U : 1U,
+                                    .has_versions = place_.has_versions};
+    for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+        const auto page = co_await s3client::list_versions(run_->source(), listing);
+        if (page) {
+            for (const s3client::ListedVersion& version : page->versions) {
+                if (version.key == key && version.id.empty()) co_return version;
+            }
+            break;
+        }
+        if (page.error().code == "NoSuchBucket") break;
+        co_await run_->back_off(failures, fmt::format("cannot list {} at the source: {}",
+                                                      place_.bucket, page.error().text()));
+    }
+    co_return std::nullopt;
+}
+
+}  // namespace hamster::importer

@@ -1,0 +1,29 @@
+// The kinds of difference between the source of an import and its copy here, which the operator can
+// accept with `hamster import -accept KIND`. An import with an unaccepted difference does not count
+// as complete. These strings are stored in the metadata, and are explained in
+// docs/reference/import.md.
+#pragma once
+
+#include <array>
+#include <string_view>
+
+namespace hamster::importer::difference {
+
+inline constexpr std::string_view kAcls = "acls";
+inline constexpr std::string_view kDeleted = "deleted";
+inline constexpr std::string_view kEncryption = "encryption";
+inline constexpr std::string_view kEtags = "etags";
+inline constexpr std::string_view kExpired = "expired";
+inline constexpr std::string_view kLocks = "locks";
+inline constexpr std::string_view kMetadata = "metadata";
+inline constexpr std::string_view kPolicy = "policy";
+inline constexpr std::string_view kTags = "tags";
+inline constexpr std::string_view kUnlisted = "unlisted";
+inline constexpr std::string_view kWeb = "web";
+inline constexpr std::string_view kWrittenHere = "written-here";
+
+inline constexpr std::array kAll = {kAcls,    kDeleted,  kEncryption, kEtags,
+                                    kExpired, kLocks,    kMetadata,   kPolicy,
+                                    kTags,    kUnlisted, kWeb,        kWrittenHere};
+
+}  // namespace hamster::importer::difference

@@ -1,0 +1,79 @@
+// Commits the progress of an import to the metadata: its stage, the bucket and last key that are
+// done, the counters, and the findings for the report. Counters and findings are committed together
+// with the last key that they cover, so a run that resumes at that key counts nothing twice. It
+// also estimates the speed and the remaining time. Use it on the event loop of the Context.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "importer/run.h"
+#include "importer/tally.h"
+#include "runtime/sync.h"
+
+namespace hamster::importer {
+
+class ImportLedger {
+  public:
+    // `run` outlives it.
+    explicit ImportLedger(ImportRun* run);
+
+    [[nodiscard]] const proto::ImportProgress& progress() const { return progress_; }
+    // The one that was entered last.
+    [[nodiscard]] const proto::ImportBucket& bucket() const { return bucket_; }
+    // How far the stage is.
+    [[nodiscard]] jobs::Progress stage_progress() const;
+    void set_source(std::string kind, std::uint64_t buckets);
+
+    // Only one task at a time may call the next six functions. Once the run is over they do
+    // nothing.
+    runtime::Task<void> begin_stage(proto::ImportProgress::Stage stage);
+    // Makes `bucket` the current one. If the stored progress is within it, that position is kept.
+    runtime::Task<void> enter(proto::ImportBucket bucket, ImportTally tally = {});
+    struct Digests {
+        std::string source = {};
+        std::string own = {};
+    };
+    // Records that everything up to and including this key is done.
+    runtime::Task<void> pass(std::string key, ImportTally tally,
+                             std::optional<Digests> digests = {});
+    runtime::Task<void> leave_out_bucket(std::string why);
+    runtime::Task<void> find_of_bucket(proto::Finding::Kind kind, std::string text,
+                                       std::string_view difference = {});
+    // Ends the import as done. The findings name their buckets themselves, if they have any.
+    runtime::Task<void> finish(ImportTally tally);
+
+    // Commits the progress periodically, until the run is over.
+    runtime::Task<void> step_regularly();
+    // Commits the progress now. Ends the run if the import has changed in the metadata meanwhile.
+    runtime::Task<void> step(proto::Import::State state = proto::Import::RUNNING);
+
+  private:
+    void book(const std::string& key, ImportTally tally);
+    void decide(ImportTally* tally);
+    void start_measuring();
+    void measure();
+
+    ImportRun* run_;
+    std::uint64_t steps_;
+    proto::ImportProgress progress_;
+    proto::ImportBucket bucket_;
+    std::vector<proto::Finding> findings_;  // not yet in a step
+    std::size_t findings_bytes_ = 0;
+    runtime::Semaphore turn_{1};
+
+    // What was left of the stage, and what the run had done, when it was last measured.
+    double bytes_left_ = 0;
+    double versions_left_ = 0;
+    std::uint64_t bytes_seen_ = 0;
+    std::uint64_t versions_seen_ = 0;
+    runtime::Time measured_at_;
+    // Exponentially decaying sums.
+    double recent_seconds_ = 0;
+    double recent_bytes_ = 0;
+    double recent_versions_ = 0;
+};
+
+}  // namespace hamster::importer

@@ -1,0 +1,63 @@
+// Plans the import of a MinIO's users, groups, policies and access keys (minio_iam_file.h): what to
+// create or disable in this cluster, and a report with a line for each. It errs towards less
+// access. No existing identity gains rights, and nobody gets an Allow without the Deny that limited
+// it in MinIO. No I/O.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "iam/keys.h"
+#include "importer/minio_iam_file.h"
+#include "proto/records.pb.h"
+
+namespace hamster::importer {
+
+// The identities that this cluster has now, and the checks that it applies to new ones.
+struct LocalIam {
+    struct Key {
+        proto::Credential row = {};
+        std::string secret = {};  // only if the file names the key
+    };
+    std::vector<proto::Entity> entities = {};   // users, groups and stored policies
+    std::set<std::string> disabled_users = {};  // their ids
+    std::map<std::string, Key> keys = {};
+    std::uint64_t now_ms = 0;
+    std::function<std::string()> new_id = {};
+    // Both return why such a user or key pair cannot be created; empty if it can.
+    std::function<std::string(const std::string&)> judge_user_name = {};
+    std::function<std::string(const iam::KeyPair&)> judge_pair = {};
+    bool keeps_key_names = true;  // by the level of the cluster
+};
+
+struct IamPlan {
+    struct Line {
+        std::string kind = {};     // policy, group, user, key
+        std::string name = {};     // in MinIO
+        std::string outcome = {};  // added, changed, unchanged, narrowed, left_out, only_here
+        std::string text = {};
+    };
+    struct NewKey {
+        iam::KeyPair pair = {};
+        std::string user_id = {};
+        std::string policy = {};
+        std::uint64_t expires_ms = 0;
+        bool is_inactive = false;
+        std::string name = {};
+    };
+    std::vector<Line> lines = {};
+    // Apply these in this order, so that a key never works with more rights than it ends up with.
+    std::vector<proto::Entity> entities = {};
+    std::vector<std::string> users_to_disable = {};
+    std::vector<std::string> keys_to_deactivate = {};
+    std::map<std::string, std::string> keys_to_name = {};  // by their ids
+    std::vector<NewKey> keys = {};
+};
+
+IamPlan plan_minio_iam(const MinioIam& from, const LocalIam& here);
+
+}  // namespace hamster::importer

@@ -1,0 +1,20 @@
+// Checks whether object versions at the source of an import have ACLs that grant access to others
+// than the owner. An import does not copy ACLs, and no GET shows them, so it requests them
+// separately in order to report their loss. Use it on the event loop of the Context.
+#pragma once
+
+#include <string>
+
+#include "importer/run.h"
+#include "s3client/objects.h"
+
+namespace hamster::importer {
+
+// False if the store has none, or the bucket has switched them off.
+runtime::Task<bool> may_have_acls(ImportRun* run, std::string bucket, std::string source_kind);
+
+// Tells the operator what would be lost; empty if the ACL grants nothing to others than the owner.
+runtime::Task<s3client::Outcome<std::string>> loss_of_acl(ImportRun* run,
+                                                          s3client::VersionName name);
+
+}  // namespace hamster::importer

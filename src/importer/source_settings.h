@@ -1,0 +1,38 @@
+// Translates the configuration documents of a bucket in another S3 store (versioning, lifecycle,
+// encryption, CORS, tags, policy, website, Object Lock) into Hamster's bucket settings, for an
+// import. Whatever cannot be translated becomes a finding in the import's report. bucket_settings.h
+// fetches the documents and applies the result. No I/O.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "importer/bucket_settings.h"
+
+namespace hamster::importer {
+
+// The documents by the name of their S3 subresource, such as "lifecycle". A setting that the bucket
+// lacks is neither in `bodies` nor in `refused`.
+struct SourceDocuments {
+    std::map<std::string, std::string> bodies = {};
+    std::set<std::string> refused = {};  // the store will not show these
+    bool knows_policies = true;
+    std::string compression = {};  // only a Hamster tells it
+};
+
+// Sets all of `bucket` but its name and its lock. It fails only if the versioning is not known.
+s3client::Outcome<> take_source_documents(const SourceDocuments& documents, SourceBucket* bucket);
+// Sets its lock, from the answer to GetObjectLockConfiguration.
+s3client::Outcome<> take_source_lock(const std::string& xml, SourceBucket* bucket);
+
+// Whether the ACL of a bucket or a version names anybody but its owner.
+bool acl_grants_to_others(std::string_view xml);
+
+// For the kind NOT_KEPT, `text` must begin with the name of the setting.
+proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
+                                    std::string text);
+
+}  // namespace hamster::importer

@@ -1,0 +1,265 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "importer/bucket_checks.h"
+#include "importer/bucket_settings.h"
+#include "importer/permission_probe.h"
+#include "importer/source_acls.h"
+#include "importer/stages.h"
+#include "importer/walks.h"
+#include "meta/schema/origin.h"
+#include "meta/view/imports.h"
+#include "meta/view/named_versions.h"
+
+namespace hamster::importer {
+
+using runtime::Task;
+
+namespace {
+
+constexpr const char* kSourceHasOwnCopies =
+    "this bucket has been replicated to the source. Its copies there would come back on top of "
+    "newer versions. Fetch what you need with an S3 client";
+
+class SourceSurvey {
+  public:
+    SourceSurvey(ImportRun* run, ImportLedger* ledger) : run_(run), ledger_(ledger) {}
+
+    Task<void> run() {
+        const std::vector<std::string> names = co_await find_buckets();
+        for (const std::string& name : names) {
+            if (name < ledger_->progress().bucket()) continue;
+            co_await enter(name);
+            if (run_->is_over()) co_return;
+            if (!ledger_->bucket().is_left_out()) co_await count_versions();
+        }
+    }
+
+  private:
+    // Until then a refusal means that the import was asked for wrongly.
+    [[nodiscard]] bool has_begun() const { return !ledger_->progress().bucket().empty(); }
+    [[nodiscard]] bool takes_all() const { return run_->row().buckets().empty(); }
+
+    Task<void> wait_or_fail(std::uint32_t failures, std::string what, s3client::Failure failure) {
+        const std::string text = fmt::format("{}: {}", what, failure.text());
+        if (failure.is_transient() || has_begun()) {
+            co_await run_->back_off(failures, text);
+        } else {
+            run_->fail(fmt::format("{}: {} Check {}", what, failure.sentence(),
+                                   failure.code == "NoSuchBucket"
+                                       ? "the name of the bucket"
+                                       : "the address, the key pair, and what the key may read"));
+        }
+    }
+
+    Task<std::vector<std::string>> find_buckets() {
+        std::vector<std::string> names(run_->row().buckets().begin(), run_->row().buckets().end());
+        std::string kind = ledger_->progress().source_kind();
+        for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+            auto listed = co_await s3client::list_buckets(run_->source());
+            if (listed) {
+                kind = std::move(listed->store_kind);
+                if (takes_all()) names = std::move(listed->names);
+                break;
+            }
+            // A key may be allowed its buckets, but not the list of all.
+            if (!takes_all() && !listed.error().is_transient()) break;
+            co_await wait_or_fail(failures, "cannot list the buckets of the source",
+                                  listed.error());
+        }
+        std::ranges::sort(names);
+        names.erase(std::ranges::unique(names).begin(), names.end());
+        ledger_->set_source(std::move(kind), names.size());
+        if (takes_all() || has_begun()) co_return names;
+        for (const std::string& name : names) {
+            for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+                const auto bucket = co_await read_bucket(name);
+                if (bucket || bucket.error().is_unusable) break;
+                co_await wait_or_fail(failures, cannot_read(name), bucket.error());
+            }
+        }
+        co_return names;
+    }
+
+    static std::string cannot_read(const std::string& name) {
+        return fmt::format("cannot read the bucket {} at the source", name);
+    }
+
+    // Its settings, if it can be listed too.
+    Task<s3client::Outcome<SourceBucket>> read_bucket(std::string name) {
+        auto bucket = co_await read_source_bucket(&run_->context(), run_->source(), name);
+        if (!bucket) co_return bucket;
+        const s3client::Listing listing{
+            .bucket = name,
+            .limit = 1,
+            .has_versions = bucket->versioning != proto::VERSIONING_NEVER};
+        const auto page = co_await s3client::list_versions(run_->source(), listing);
+        if (!page) co_return std::unexpected(page.error());
+        run_->note_success();
+        co_return bucket;
+    }
+
+    // Else the source or the key pair is at fault, and all other buckets would fail too.
+    Task<bool> is_fault_of_bucket(s3client::Failure failure) {
+        if (failure.code == "NoSuchBucket") co_return true;
+        if (failure.is_transient() || failure.is_key_refused() || !takes_all()) co_return false;
+        const auto listed = co_await s3client::list_buckets(run_->source());
+        co_return listed.has_value();
+    }
+
+    Task<void> enter(std::string name) {
+        if (name == ledger_->progress().bucket()) {
+            const auto row =
+                meta::import_bucket(run_->context().metadata->here(), run_->row().number(), name);
+            if (!row) co_return run_->fail("cannot read the report: " + row.error().context);
+            if (const std::optional<proto::ImportBucket>& noted = *row) {
+                co_return co_await ledger_->enter(*noted);
+            }
+        }
+        std::uint32_t strikes = 0;
+        for (std::uint32_t failures = 1; !run_->is_over(); ++failures) {
+            auto source = co_await read_bucket(name);
+            if (source) co_return co_await enter_planned(std::move(*source));
+            const std::string text = cannot_read(name) + ": " + source.error().text();
+            bool is_lasting = co_await is_fault_of_bucket(source.error());
+            if (!is_lasting) is_lasting = co_await run_->should_give_up(source.error(), &strikes);
+            if (is_lasting) {
+                proto::ImportBucket row;
+                row.set_name(name);
+                row.set_is_left_out(true);
+                proto::Finding finding;
+                finding.set_kind(proto::Finding::LEFT_OUT);
+                finding.set_text(text);
+                ImportTally tally;
+                tally.find_of_bucket(std::move(finding));
+                co_return co_await ledger_->enter(std::move(row), std::move(tally));
+            }
+            co_await run_->back_off(failures, text);
+        }
+    }
+
+    Task<void> enter_planned(SourceBucket source) {
+        const auto view = co_await run_->view();
+        if (!view) co_return;
+        source.is_copy = run_->reads_copy_of(source.name);
+        if (source.is_copy) source.findings.clear();
+        const auto plan = plan_bucket(run_->context(), *view, source);
+        if (!plan) {
+            co_return run_->fail(
+                fmt::format("cannot plan the bucket {}: {}", source.name, plan.error().context));
+        }
+        proto::ImportBucket row;
+        row.set_name(source.name);
+        row.set_versioning(source.versioning);
+        row.set_has_lock(source.lock.has_value());
+        row.set_was_here(plan->was_here);
+        row.set_is_left_out(!plan->is_possible);
+        for (const std::string& setting : plan->settings) row.add_settings(setting);
+        ImportTally tally;
+        for (const proto::Finding& finding : source.findings) tally.find_of_bucket(finding);
+        for (const proto::Finding& finding : plan->findings) tally.find_of_bucket(finding);
+        co_await ledger_->enter(std::move(row), std::move(tally));
+    }
+
+    Task<void> count_versions() {
+        const auto id = own_bucket_id(run_->context().metadata->here(), ledger_->bucket().name());
+        if (!id) co_return run_->fail("cannot read the bucket here: " + id.error().context);
+        SourceWalk walk(run_, ledger_->bucket(), ledger_->progress().done_to());
+        // Otherwise the copy stage reads them all.
+        bool samples_acls = run_->row().is_dry_run() || run_->accepts(difference::kAcls);
+        if (samples_acls) {
+            samples_acls = co_await may_have_acls(run_, ledger_->bucket().name(),
+                                                  ledger_->progress().source_kind());
+        }
+        PermissionProbe rights(run_, ledger_->bucket(), samples_acls);
+        ImportTally tally;
+        for (;;) {
+            const KeyChunk chunk = co_await walk.next_chunk();
+            if (chunk.versions.empty()) break;
+            if (*id && lists_versions(ledger_->bucket())) {
+                const auto is_copy = has_own_copy(run_->context().metadata->here(), **id, chunk);
+                if (!is_copy) {
+                    co_return run_->fail("cannot read the bucket here: " + is_copy.error().context);
+                }
+                if (*is_copy) co_return co_await ledger_->leave_out_bucket(kSourceHasOwnCopies);
+            }
+            for (const auto& version : chunk.versions) count(*id, version, &tally);
+            co_await rights.look_at(&chunk, &tally);
+            if (chunk.older) continue;
+            tally.counts.set_keys(1);
+            ImportTally of_key = std::exchange(tally, ImportTally());
+            co_await ledger_->pass(chunk.versions.front().key, std::move(of_key));
+        }
+        if (walk.has_given_up()) co_return co_await ledger_->leave_out_bucket(walk.obstacle());
+        co_await judge_counts();
+    }
+
+    Task<void> judge_counts() {
+        auto view = co_await run_->view();
+        if (!view) co_return;
+        const proto::ImportBucket bucket = ledger_->bucket();
+        const auto stranger = from_another_store(*view, run_->row(), bucket);
+        const auto excess = beyond_quota(*view, bucket, &growth_);
+        view.reset();
+        if (!stranger || !excess) {
+            const Error& error = stranger ? excess.error() : stranger.error();
+            co_return run_->fail("cannot read the bucket here: " + error.context);
+        }
+        if (*stranger && !run_->reads_copy_of(bucket.name())) {
+            co_return co_await ledger_->leave_out_bucket(**stranger);
+        }
+        // If there is a copy stage, that names what it leaves out.
+        if (*excess && run_->row().is_dry_run()) {
+            co_await ledger_->find_of_bucket(proto::Finding::LEFT_OUT,
+                                             "not all of it fits. " + **excess);
+        }
+        const auto doubt = doubt_of_listing(ledger_->progress().source_kind(), bucket,
+                                            run_->context().options.page_size);
+        if (doubt)
+            co_await ledger_->find_of_bucket(proto::Finding::NOTE, *doubt, difference::kUnlisted);
+    }
+
+    void count(const std::optional<base::BucketId>& bucket, const s3client::ListedVersion& version,
+               ImportTally* tally) {
+        ++run_->versions_done;
+        proto::ImportCounts& counts = tally->counts;
+        const std::uint64_t size = version.is_marker ? 0 : version.size;
+        counts.set_versions(counts.versions() + 1);
+        counts.set_markers(counts.markers() + (version.is_marker ? 1 : 0));
+        counts.set_bytes(counts.bytes() + size);
+        // If there is a copy stage, that names what it leaves out.
+        const bool is_last_stage = run_->row().is_dry_run();
+        if (const std::string obstacle = run_->obstacle_to(version); !obstacle.empty()) {
+            if (is_last_stage) tally->find(proto::Finding::LEFT_OUT, version, obstacle);
+            return;
+        }
+        if (bucket) {
+            const auto here = meta::named_version(run_->context().metadata->here(), *bucket,
+                                                  version.key, meta::name_of_origin(version.id))
+                                  .value_or(std::nullopt);
+            if (here && meta::is_same_version(*here, foreign_of_listed(version), size)) return;
+        }
+        counts.set_new_versions(counts.new_versions() + 1);
+        counts.set_new_bytes(counts.new_bytes() + size);
+        if (is_last_stage &&
+            (version.storage_class == "GLACIER" || version.storage_class == "DEEP_ARCHIVE")) {
+            tally->find(proto::Finding::LEFT_OUT, version,
+                        "it is archived, and can only be read if it is restored at the source");
+        }
+    }
+
+    ImportRun* run_;
+    ImportLedger* ledger_;
+    meta::UsageAmount growth_;  // of the buckets that this run has counted
+};
+
+}  // namespace
+
+Task<void> survey_source(ImportRun* run, ImportLedger* ledger) {
+    SourceSurvey survey(run, ledger);
+    co_await survey.run();
+}
+
+}  // namespace hamster::importer

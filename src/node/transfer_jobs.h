@@ -1,0 +1,33 @@
+// Registers the background jobs of the transfer module with the job runner: the import from another
+// store, one `replication` job for each replicated bucket and remote, and the jobs that keep a
+// second site in sync. Only the Raft leader runs them. Their progress is stored in the metadata, so
+// a crash or a change of leader loses nothing. Use it on the control loop.
+#pragma once
+
+#include <memory>
+
+#include "jobs/runner.h"
+#include "transfer/context.h"
+
+namespace hamster::node {
+
+class TransferJobs {
+  public:
+    TransferJobs(runtime::World* control, jobs::Runner* runner, transfer::Context context);
+
+    void start();
+    // Asks the jobs to end, and returns at once. Call it before the metadata is shut down.
+    void end() { group_.end(); }
+    // Waits for the jobs to end, but not for responses of another store. Call it exactly once, even
+    // without start().
+    runtime::Task<void> stop() { return group_.stop(); }
+    [[nodiscard]] const transfer::Context& context_for_admin() const { return on_control_; }
+
+  private:
+    transfer::Context context_;
+    transfer::Context on_control_;
+    std::shared_ptr<transfer::FencingTokenSender> fencing_tokens_;
+    jobs::Group group_;
+};
+
+}  // namespace hamster::node

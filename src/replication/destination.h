@@ -1,0 +1,139 @@
+// The interface through which bucket replication sends object versions to a bucket of another store
+// (a "remote") and compares the two buckets. A "link" is one such pair of a local and a remote
+// bucket.
+//
+// There are two implementations. Another Hamster preserves all of a version, including its id and
+// date. Any other S3 store assigns its own ids and dates. Use it on the event loop of the Context;
+// calls for different keys may overlap.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "jobs/job.h"
+#include "meta/view/links.h"
+#include "s3client/client.h"
+#include "transfer/context.h"
+#include "transfer/observed_version.h"
+#include "transfer/throttle.h"
+
+namespace hamster::replication {
+
+// What a destination needs to know about its link. All pointees must outlive the destination.
+struct LinkContext {
+    const transfer::Context* context = nullptr;
+    s3client::Client* client = nullptr;
+    transfer::Throttle* throttle = nullptr;  // null in an admin operation, which sends nothing
+    std::uint64_t link = 0;                  // 0: there is none yet, and the remote is only checked
+    base::BucketId bucket = {};
+    std::string remote_bucket = {};
+    const jobs::Job* job = nullptr;  // null like `throttle`
+    std::string baton = {};  // name of the fencing token; open_hamster() sets it, if one is used
+};
+
+// Part of the error message of a Hamster whose bucket does not accept our replicas.
+inline constexpr std::string_view kConsentHint = "hamster replication accept";
+// The same for a second site.
+inline constexpr std::string_view kSiteConsentHint = "hamster site consent";
+// Prefixes of the refusals that also block newer versions of the key, at a store that orders
+// versions by their arrival.
+inline constexpr std::string_view kKeyIsDisabled = "its key is disabled";
+inline constexpr std::string_view kNotEncrypted = "the remote does not take it with encryption";
+inline constexpr std::string_view kWaitsForOlder = "it waits for an older version of its key";
+
+// One version to be sent, read from the same view as the row that marks it as pending
+// (proto::Owed).
+struct OutgoingVersion {
+    std::string key = {};
+    proto::Version version = {};
+    // The names of the nearest older and newer versions of the key that the link replicates; empty
+    // if there is none.
+    std::string older = {};
+    std::string newer = {};
+    std::string as_of = {};          // as in proto::Foreign
+    bool may_be_there = false;       // it has a Copy, or an earlier attempt may have got through
+    std::uint64_t recovered_ms = 0;  // as in proto::Foreign
+    std::vector<std::string> below = {};  // likewise
+    std::vector<std::string> above = {};  // likewise
+    bool is_current = false;              // as in proto::FromSite
+};
+struct SendResult {
+    std::string remote_version = {};  // as in proto::Copy
+    std::string refusal = {};    // why this version was refused, for the operator; empty on success
+    std::uint64_t receipts = 0;  // as in proto::Link
+};
+
+// One finding of a comparison. "Here" is the local bucket, and "there" the remote one. A "fault" is
+// a finding that counts against the replica.
+struct Difference {
+    enum class Kind : std::uint8_t {
+        kMissing,    // the remote lacks a version that it should have, and that is not pending
+        kDifferent,  // in ETag, size, date, order, metadata, tags or locks
+        kOwed,       // it is still pending, or has failed
+        kOnlyThere,  // it was deleted here, or written there: no fault
+        kShadows,    // only there, where it hides the version that is current here: a fault
+        kKept,       // the remote has a longer lock, or cannot hold something: no fault
+        kLeftOut,    // it is missing or differs, and is not to be sent: no fault
+        kUnchecked,  // it could not be compared
+        kLostHere,   // its bytes cannot be read here
+        kLostThere,
+        kWider,            // the bucket there allows more
+        kReplica,          // as kLeftOut, but nobody has chosen that: a fault
+        kExpired,          // an older version, by a lifecycle rule there: no fault
+        kNote,             // about the bucket: no fault
+        kUncheckedBucket,  // in whole or in part: a fault, but no known difference
+    };
+    Kind kind = Kind::kMissing;
+    std::string key = {};
+    std::string version = {};    // as clients see it
+    std::string text = {};       // empty: there is no difference
+    bool is_repairable = false;  // whether sending the version again can repair it
+
+    // These without key and version.
+    static Difference of(const transfer::VersionComparison& found);
+    static Difference missing();
+    static Difference owed();
+    static Difference only_there(bool covers);
+    void leave_out(std::string_view why);
+};
+
+struct ComparedPage {
+    std::uint64_t equal = 0;  // versions
+    std::uint64_t equal_bytes = 0;
+    std::vector<Difference> differences = {};
+    std::string next = {};  // the cursor for the next page, as text; empty at the end
+
+    // `id`: as clients see it; empty: null.
+    void add(Difference difference, const std::string& key, const std::string& id);
+};
+
+class Destination {
+  public:
+    virtual ~Destination() = default;
+    [[nodiscard]] virtual bool is_hamster() const = 0;
+    // A fingerprint of the remote bucket. It changes when the bucket was replaced or may have lost
+    // data.
+    [[nodiscard]] virtual const std::string& fingerprint() const = 0;
+    // Whether the remote turned out, when it was opened, to have lost versions without knowing it,
+    // as after a rollback.
+    [[nodiscard]] virtual bool went_back() const = 0;
+    // Idempotent: on success the remote has the version exactly once, with its tags and locks. Send
+    // the versions of a key one at a time, oldest first. A Failure concerns the whole link, which
+    // then waits and reconnects.
+    virtual runtime::Task<s3client::Outcome<SendResult>> send(OutgoingVersion outgoing) = 0;
+    // Compares the next page of both buckets, for a few seconds at most. `after` is the `next` of
+    // the previous page.
+    virtual runtime::Task<s3client::Outcome<ComparedPage>> compare(std::string after) = 0;
+};
+
+// Finds out which kind of store the remote is, and checks that its bucket can take versions. A
+// Failure tells the operator what to do. Defined in destination.cc.
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_destination(LinkContext parts);
+// The two cases of open_destination(). open_hamster() returns null if the remote is not a Hamster.
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkContext parts);
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_other_store(LinkContext parts);
+
+}  // namespace hamster::replication

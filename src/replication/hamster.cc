@@ -1,0 +1,415 @@
+// The destination that is another Hamster: docs/formats/replicas.md.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/encoding.h"
+#include "meta/schema/level.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/receipts.h"
+#include "replication/destination.h"
+#include "replication/hamster_wire.h"
+#include "replication/local_body.h"
+#include "replication/to_site.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/foreign/replica_wire.h"
+#include "transfer/fencing_token_sender.h"
+
+namespace hamster::replication {
+
+namespace to_hamster {
+namespace {
+
+using proto::ReplicaAnswer;
+using proto::ReplicaRequest;
+using runtime::Task;
+using s3client::Failure;
+using s3client::Outcome;
+
+// Before more bytes than this are sent, the remote is asked whether it wants them.
+constexpr std::uint64_t kSentUnaskedBytes = 256UL * 1024;
+
+std::unexpected<Failure> failure_of(std::string message) {
+    return std::unexpected(Failure{.message = std::move(message)});
+}
+
+Task<Outcome<proto::ReplicaGreeting>> greet(const LinkContext* parts) {
+    s3client::Call call{.bucket = parts->remote_bucket};
+    // Other stores answer with a listing.
+    call.query = {{"max-keys", "1", true}, {s3::ops::kReplicaSubresource, "", false}};
+    proto::ReplicaGreeting greeting;
+    CO_TRY(co_await call_hamster(parts, std::move(call), &greeting));
+    if (greeting.epoch().size() != 32) co_return failure_of("its greeting is malformed");
+    co_return greeting;
+}
+
+// Proxies replace the Server header, but pass the two ids on, which every release sets alike.
+bool is_signed_by_hamster(const http::Head& head) {
+    const auto id = head.find("x-amz-request-id");
+    return head.find("server").value_or("").starts_with("Hamster") ||
+           (id && id == head.find("x-amz-id-2"));
+}
+
+// Called after the handshake has failed. Only a valid response to an ordinary S3 request proves
+// that the remote is no Hamster. A wrong guess would send it versions without their ids.
+Task<Outcome<>> prove_other_store(const LinkContext* parts, Failure greeted) {
+    const bool is_own_refusal = greeted.message.contains(kConsentHint) || is_link_of_site(*parts);
+    if (greeted.status == 0 || greeted.is_transient() || is_own_refusal) {
+        co_return std::unexpected(std::move(greeted));
+    }
+    s3client::Call call{.bucket = parts->remote_bucket};
+    call.query.push_back({"versioning", "", false});
+    const auto answer = co_await parts->client->ask(std::move(call));
+    if (answer && !is_signed_by_hamster(answer->head)) {
+        if (answer->body.contains("VersioningConfiguration")) co_return Outcome<>();
+        co_return failure_of("it does not answer as S3 does: is this the address of an S3 API?");
+    }
+    if (!answer && answer.error().code == "NotImplemented") co_return Outcome<>();
+    if (!answer && (greeted.status / 100 == 2 || answer.error().is_transient())) {
+        co_return std::unexpected(answer.error());
+    }
+    if (greeted.code == "NotImplemented" && answer) {
+        greeted.message = "it is a Hamster of a release that takes no replicas: upgrade it";
+    } else if (greeted.code == "AccessDenied") {
+        greeted.message += fmt::format(
+            " (if it is a Hamster, run `hamster replication accept {}` there; another store must "
+            "allow s3:GetBucketVersioning)",
+            parts->remote_bucket);
+    }
+    co_return std::unexpected(std::move(greeted));
+}
+
+Outcome<> judge_greeting(const LinkContext& parts, const proto::ReplicaGreeting& greeting) {
+    if (greeting.cluster_id() == parts.context->cluster.view() &&
+        greeting.bucket_id() == parts.bucket.view()) {
+        return failure_of("the destination is this very bucket: name another one");
+    }
+    if (greeting.versioning() != proto::VERSIONING_ENABLED) {
+        return failure_of(
+            fmt::format("the bucket {} of the remote keeps no versions: enable versioning there",
+                        parts.remote_bucket));
+    }
+    const auto counters = parts.context->metadata->here().counters(parts.bucket);
+    if (!counters) return failure_of(counters.error().context);
+    if (counters->has_lock() && !greeting.has_lock()) {
+        return failure_of(
+            fmt::format("the bucket here has object lock, and the bucket {} of the remote has not: "
+                        "enable object lock there",
+                        parts.remote_bucket));
+    }
+    return {};
+}
+
+Task<Outcome<proto::BatonAnswer>> offer_fencing_token(const LinkContext* parts,
+                                                      proto::BatonOffer offer) {
+    proto::ReplicaQuery query;
+    *query.mutable_offer() = std::move(offer);
+    proto::ReplicaPage page;
+    CO_TRY(
+        co_await call_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page));
+    if (!page.has_baton()) co_return failure_of("it does not say whether it takes the baton");
+    co_return page.baton();
+}
+
+// The fencing token can reveal to the receiver that it was rolled back. That changes its greeting,
+// so the greeting is fetched again.
+Task<Outcome<>> advance_fencing_token(LinkContext* parts, proto::ReplicaGreeting* greeting) {
+    transfer::FencingTokenSender* const carrier = parts->context->fencing_tokens;
+    if (carrier == nullptr || greeting->baton_user().empty()) co_return Outcome<>();
+    parts->baton = meta::fencing_token_name(meta::kSentFencingToken, greeting->cluster_id(),
+                                            greeting->baton_user());
+    transfer::FencingTokenReceiver receiver{parts->baton,
+                                            std::bind_front(offer_fencing_token, parts)};
+    const std::uint64_t before =
+        transfer::shown_fencing_token(*parts->context, parts->baton).value();
+    CO_TRY(co_await carrier->pass(std::move(receiver)));
+    if (transfer::shown_fencing_token(*parts->context, parts->baton).value() == before)
+        co_return Outcome<>();
+    CO_TRY_ASSIGN(*greeting, co_await greet(parts));
+    co_return judge_greeting(*parts, *greeting);
+}
+
+// Empty while the link cannot keep a count.
+proto::Receipts heard_receipts(const LinkContext& parts) {
+    const meta::View view = parts.context->metadata->here();
+    const auto link = meta::link_numbered(view, parts.link).value_or(std::nullopt);
+    const std::uint32_t level = view.level().value_or(proto::Level()).level();
+    proto::Receipts heard;
+    if (!link || level < meta::kAccountsForReplicasFrom) return heard;
+    const std::uint64_t of_cluster = base::get_be64(&parts.context->cluster.view()[8]);
+    heard.set_mark(static_cast<std::uint32_t>((of_cluster + parts.link) % meta::kMaxLinkMark) + 1);
+    heard.set_count(link->receipts());
+    return heard;
+}
+
+bool goes_in_parts(const proto::Version& version) {
+    return version.multipart() || version.parts_size() > 1;
+}
+
+// The steps of one version.
+class Delivery {
+  public:
+    // Both outlive it.
+    Delivery(const LinkContext* parts, const OutgoingVersion* outgoing,
+             const std::string& fingerprint)
+        : parts_(parts), outgoing_(outgoing) {
+        const proto::Version& version = outgoing->version;
+        whole_.set_epoch(fingerprint);
+        *whole_.mutable_version() = s3::ops::replica_description(version);
+        proto::Foreign& foreign = *whole_.mutable_foreign();
+        foreign.mutable_origin()->set_way(proto::Origin::REPLICATION);
+        foreign.mutable_origin()->set_version(meta::shown_id_of(version));
+        foreign.mutable_origin()->set_shows_ms(version.origin().shows_ms());
+        foreign.set_modified_ms(version.modified_ms());
+        foreign.set_etag(whole_.version().etag());
+        if (version.has_checksum()) *foreign.mutable_checksum() = version.checksum();
+        foreign.set_older(outgoing->older);
+        foreign.mutable_below()->Assign(outgoing->below.begin(), outgoing->below.end());
+        foreign.set_newer(outgoing->newer);
+        foreign.mutable_above()->Assign(outgoing->above.begin(), outgoing->above.end());
+        foreign.set_is_one_piece(goes_in_parts(version) && !version.multipart());
+        foreign.set_as_of(outgoing->as_of);
+        if (version.has_changed()) *foreign.mutable_changed() = version.changed();
+        foreign.set_recovered_ms(outgoing->recovered_ms);
+    }
+
+    void encrypt_as(const proto::Encryption& encryption) {
+        whole_.mutable_version()->mutable_encryption()->set_kind(encryption.kind());
+        whole_.mutable_version()->mutable_encryption()->set_key_id(encryption.key_id());
+    }
+
+    Result<void> address_site() {
+        whole_.mutable_foreign()->mutable_site()->set_is_current(outgoing_->is_current);
+        return describe_for_site(*parts_, outgoing_->version, &whole_);
+    }
+
+    // Never MISSING.
+    Task<Outcome<ReplicaAnswer>> run() {
+        const proto::Version& version = outgoing_->version;
+        if (outgoing_->may_be_there || goes_in_parts(version) ||
+            version.size() > kSentUnaskedBytes) {
+            auto followed = co_await ask(with(ReplicaRequest::FOLLOW));
+            if (!followed || followed->result() != ReplicaAnswer::MISSING) co_return followed;
+        }
+        if (goes_in_parts(version)) {
+            auto completed = co_await send_parts();
+            co_return completed;
+        }
+        ReplicaRequest put = with(ReplicaRequest::PUT);
+        if (!version.parts().empty()) *put.mutable_part() = told_part(0);
+        auto stored = co_await ask(std::move(put));
+        co_return stored;
+    }
+
+    // After run() has given `answer`, and the remote has the version.
+    Task<Outcome<SendResult>> confirm(ReplicaAnswer answer) {
+        const bool is_as_sent = answer.result() == ReplicaAnswer::STORED && answer.note().empty();
+        if (is_as_sent || outgoing_->version.delete_marker())
+            co_return SendResult{.receipts = receipts_};
+        auto read = co_await read_replica_back(parts_, outgoing_, with(ReplicaRequest::NO_STEP));
+        if (read && read->harden_until_ms != 0) {
+            whole_.mutable_version()->mutable_retention()->set_until_ms(read->harden_until_ms);
+            CO_TRY(co_await ask(with(ReplicaRequest::FOLLOW)));
+            read = co_await read_replica_back(parts_, outgoing_, with(ReplicaRequest::NO_STEP));
+        }
+        CO_TRY(read);
+        co_return SendResult{.refusal = read->refusal, .receipts = receipts_};
+    }
+
+    // After a failure: why the bytes cannot be read here. Empty: they can.
+    [[nodiscard]] const std::string& unreadable() const { return unreadable_; }
+
+  private:
+    [[nodiscard]] ReplicaRequest with(ReplicaRequest::Step step) const {
+        ReplicaRequest request = whole_;
+        request.set_step(step);
+        return request;
+    }
+
+    [[nodiscard]] proto::Part told_part(int index) const {
+        const proto::Part& part = outgoing_->version.parts(index);
+        proto::Part told;
+        told.set_number(outgoing_->version.multipart() ? part.number()
+                                                       : static_cast<std::uint32_t>(index) + 1);
+        told.set_size(part.size());
+        told.set_md5(part.md5());
+        if (part.has_checksum()) *told.mutable_checksum() = part.checksum();
+        return told;
+    }
+
+    // The bytes of its `part` follow; they begin at `offset` of the version.
+    Task<Outcome<ReplicaAnswer>> ask(ReplicaRequest request, std::uint64_t offset = 0) {
+        const objects::ByteRange range{offset, request.part().size()};
+        if (range.length > 0 && whole_.version().encryption().kind() == proto::Encryption::CLIENT) {
+            auto sealed = co_await describe_sealed(*parts_, outgoing_, range, &unreadable_);
+            if (!sealed) co_return failure_of(sealed.error().context);
+            *request.mutable_sealed() = std::move(*sealed);
+        }
+        *request.mutable_receipts() = heard_receipts(*parts_);
+        if (!parts_->baton.empty()) {
+            *request.mutable_baton() =
+                transfer::shown_fencing_token(*parts_->context, parts_->baton);
+        }
+        s3client::Call call = replica_call(*parts_, outgoing_->key, request.SerializeAsString());
+        std::unique_ptr<LocalBody> body;
+        if (request.part().size() > 0) {
+            body = std::make_unique<LocalBody>(parts_, outgoing_, range,
+                                               std::exchange(call.body, std::string()));
+            call.source = body.get();
+        } else if (parts_->throttle != nullptr) {
+            const bool leads = co_await parts_->throttle->take(0);
+            if (!leads) co_return failure_of("this node does not lead any more");
+        }
+        ReplicaAnswer answer;
+        auto asked = co_await call_hamster(parts_, std::move(call), &answer);
+        if (!asked && body) unreadable_ = body->refusal();
+        CO_TRY(asked);
+        if (request.receipts().mark() != 0) receipts_ = std::max(receipts_, answer.receipts());
+        co_return answer;
+    }
+
+    [[nodiscard]] ReplicaRequest about_upload(ReplicaRequest::Step step,
+                                              const std::string& upload) const {
+        ReplicaRequest request;
+        request.set_step(step);
+        request.set_epoch(whole_.epoch());
+        request.set_upload(upload);
+        return request;
+    }
+
+    Task<Outcome<ReplicaAnswer>> send_parts() {
+        CO_TRY_ASSIGN(const ReplicaAnswer& upload, co_await ask(with(ReplicaRequest::BEGIN)));
+        ReplicaRequest complete = with(ReplicaRequest::COMPLETE);
+        complete.set_upload(upload.upload());
+        std::uint64_t end = 0;
+        for (int index = 0; index < outgoing_->version.parts_size(); ++index) {
+            const proto::Part part = told_part(index);
+            end += part.size();
+            proto::Part* const listed = complete.add_parts();
+            listed->set_number(part.number());
+            listed->set_md5(part.md5());
+            const auto there =
+                std::ranges::lower_bound(upload.parts(), part.number(), {}, &proto::Part::number);
+            if (there != upload.parts().end() && there->number() == part.number() &&
+                there->md5() == part.md5()) {
+                continue;
+            }
+            ReplicaRequest request = about_upload(ReplicaRequest::PART, upload.upload());
+            *request.mutable_part() = part;
+            auto sent = co_await ask(std::move(request), end - part.size());
+            if (sent) continue;
+            if (!unreadable_.empty() || !sent.error().is_transient()) {  // its parts take room
+                (void)co_await ask(about_upload(ReplicaRequest::ABORT, upload.upload()));
+            }
+            co_return sent;
+        }
+        auto completed = co_await ask(std::move(complete));
+        co_return completed;
+    }
+
+    const LinkContext* parts_;
+    const OutgoingVersion* outgoing_;
+    ReplicaRequest whole_;
+    std::string unreadable_;
+    std::uint64_t receipts_ = 0;
+};
+
+// Those that may be about one version, and not about the link.
+bool may_be_of_version(const Failure& failure) {
+    return failure.status / 100 == 4 && !failure.is_transient() && !failure.code.empty() &&
+           failure.code != "QuotaExceeded" && failure.code != "IncompleteBody" &&
+           failure.code != "NoSuchUpload" && failure.code != "PreconditionFailed";
+}
+
+class HamsterDestination final : public Destination {
+  public:
+    HamsterDestination(LinkContext parts, std::string fingerprint, bool went_back)
+        : parts_(std::move(parts)), fingerprint_(std::move(fingerprint)), went_back_(went_back) {}
+
+    [[nodiscard]] bool is_hamster() const override { return true; }
+    [[nodiscard]] const std::string& fingerprint() const override { return fingerprint_; }
+    [[nodiscard]] bool went_back() const override { return went_back_; }
+
+    Task<Outcome<SendResult>> send(OutgoingVersion outgoing) override {
+        const proto::Version& version = outgoing.version;
+        const bool is_to_site = is_link_of_site(parts_);
+        if (version.encryption().kind() == proto::Encryption::CLIENT && !is_to_site) {
+            co_return SendResult{.refusal =
+                                     "it is encrypted with a client's key (SSE-C), which "
+                                     "Hamster does not have"};
+        }
+        Delivery delivery(&parts_, &outgoing, fingerprint_);
+        const auto encryption = s3::ops::encryption_of(parts_.context->metadata->here(), version);
+        if (!encryption) co_return failure_of("the metadata of a version cannot be read");
+        delivery.encrypt_as(*encryption);
+        if (is_to_site && !delivery.address_site()) {
+            co_return failure_of("the metadata of the bucket cannot be read");
+        }
+
+        const auto sent = co_await delivery.run();
+        if (!sent && !delivery.unreadable().empty()) {
+            co_return SendResult{.refusal = delivery.unreadable()};
+        }
+        if (!sent) {
+            auto blamed = co_await blame(sent.error());
+            co_return blamed;
+        }
+        switch (sent->result()) {
+            case ReplicaAnswer::STORED:
+            case ReplicaAnswer::UPDATED:
+            case ReplicaAnswer::UNCHANGED: {
+                auto confirmed = co_await delivery.confirm(*sent);
+                if (!confirmed) confirmed = co_await blame(confirmed.error());
+                co_return confirmed;
+            }
+            case ReplicaAnswer::DIFFERS:
+                // Not under another id: it would come back from there as a second version.
+                co_return SendResult{.refusal =
+                                         "another version has its id there: delete that one"};
+            default:
+                co_return failure_of("it does not say that it has the version");
+        }
+    }
+
+    Task<Outcome<ComparedPage>> compare(std::string after) override {
+        return without_races(&parts_,
+                             compare_with_hamster(&parts_, fingerprint_, std::move(after)));
+    }
+
+  private:
+    // Attributes a failure to the version only if a new handshake shows that the link itself works.
+    Task<Outcome<SendResult>> blame(Failure failure) {
+        if (failure.code == "PreconditionFailed" && !parts_.baton.empty()) {
+            parts_.context->fencing_tokens->doubt(parts_.baton);
+        }
+        if (!may_be_of_version(failure)) co_return std::unexpected(std::move(failure));
+        CO_TRY_ASSIGN(const proto::ReplicaGreeting& greeting, co_await greet(&parts_));
+        if (greeting.epoch() != fingerprint_) co_return std::unexpected(std::move(failure));
+        co_return SendResult{.refusal = failure.text()};
+    }
+
+    const LinkContext parts_;
+    const std::string fingerprint_;
+    const bool went_back_;
+};
+
+}  // namespace
+}  // namespace to_hamster
+
+runtime::Task<s3client::Outcome<std::unique_ptr<Destination>>> open_hamster(LinkContext parts) {
+    // Before the greeting, because more can arrive meanwhile.
+    const proto::Receipts heard = to_hamster::heard_receipts(parts);
+    auto greeting = co_await to_hamster::greet(&parts);
+    if (!greeting) {
+        CO_TRY(co_await to_hamster::prove_other_store(&parts, greeting.error()));
+        co_return std::unique_ptr<Destination>();
+    }
+    CO_TRY(to_hamster::judge_greeting(parts, *greeting));
+    CO_TRY(co_await to_hamster::advance_fencing_token(&parts, &*greeting));
+    const bool went_back = meta::receipts_of(greeting->receipts(), heard.mark()) < heard.count();
+    co_return std::make_unique<to_hamster::HamsterDestination>(std::move(parts), greeting->epoch(),
+                                                               went_back);
+}
+
+}  // namespace hamster::replication

@@ -1,0 +1,325 @@
+// Two passes, page by page: each wanted version of this side is looked up there, and then each
+// version of that side here. So neither the order nor the number of a key's versions matters.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/reached.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "meta/view/named_versions.h"
+#include "replication/hamster_wire.h"
+#include "s3/ops/encryption.h"
+#include "s3/ops/foreign/replica_wire.h"
+
+namespace hamster::replication {
+
+namespace hamster_comparison {
+namespace {
+
+using runtime::Task;
+using s3client::Outcome;
+using Kind = Difference::Kind;
+using Entry = proto::ReplicaPage::Entry;
+
+constexpr std::size_t kOwedRead = 1000;  // of one key; what is newer than these counts as owed
+
+struct Expected {
+    std::string key;
+    proto::Version version;
+    NewerVersions newer;
+};
+
+class Comparison {
+  public:
+    // `parts` outlives it.
+    Comparison(const LinkContext* parts, meta::View view, LinkRules terms, std::string fingerprint,
+               proto::ReplicaCursor cursor)
+        : parts_(parts),
+          view_(std::move(view)),
+          terms_(std::move(terms)),
+          fingerprint_(std::move(fingerprint)),
+          cursor_(std::move(cursor)),
+          limit_(std::clamp<std::size_t>(parts->context->options.page_size, 1,
+                                         s3::ops::kMaxReplicaEntries)) {}
+
+    Task<Outcome<ComparedPage>> from_here() {
+        CO_TRY_ASSIGN(const auto expected, next_expected());
+        proto::ReplicaQuery query;
+        query.set_wants_bucket(true);
+        std::vector<reconcile::VersionPlace> places;
+        for (const Expected& one : expected) {
+            proto::ReplicaQuery::Name* const name = query.add_names();
+            name->set_key(one.key);
+            name->set_id(meta::shown_id_of(one.version));
+            places.push_back({terms_.link().bucket(), one.key, meta::name_of(one.version)});
+        }
+        CO_TRY(co_await ask(std::move(query), &found_));
+        CO_TRY_ASSIGN(const auto unreadable, co_await check_bytes_here(parts_, std::move(places)));
+        judge_bucket();
+        CO_TRY(judge_all(expected, unreadable));
+        page_.next = base::hex_encode(base::as_bytes(next_.SerializeAsString()));
+        co_return std::move(page_);
+    }
+
+    Task<Outcome<ComparedPage>> from_there() {
+        proto::ReplicaQuery query;
+        *query.mutable_after() = cursor_.after();
+        query.set_limit(static_cast<std::uint32_t>(limit_));
+        proto::ReplicaPage listed;
+        CO_TRY(co_await ask(std::move(query), &listed));
+        std::string key = cursor_.after().key();
+        proto::ReplicaQuery tops;
+        for (const Entry& entry : listed.entries()) {
+            const bool is_on_top = std::exchange(key, entry.key()) != entry.key();
+            CO_TRY_ASSIGN(const auto here,
+                          outcome_here(meta::named_version(view_, parts_->bucket, entry.key(),
+                                                           meta::name_of_origin(entry.id()))));
+            if (here) continue;
+            if (is_on_top) {
+                proto::ReplicaQuery::Name* const name = tops.add_names();
+                name->set_key(key);
+                name->set_id(entry.id());
+            } else {
+                page_.add(Difference::only_there(false), key, entry.id());
+            }
+        }
+        CO_TRY(co_await judge_tops(std::move(tops)));
+        if (!listed.has_next()) co_return std::move(page_);
+        if (listed.next().key() == cursor_.after().key() &&
+            listed.next().marker() == cursor_.after().marker()) {
+            co_return std::unexpected(s3client::Failure{.message = "its listing gets no further"});
+        }
+        next_.set_is_there(true);
+        *next_.mutable_after() = listed.next();
+        page_.next = base::hex_encode(base::as_bytes(next_.SerializeAsString()));
+        co_return std::move(page_);
+    }
+
+  private:
+    Task<Outcome<>> ask(proto::ReplicaQuery query, proto::ReplicaPage* answer) {
+        query.set_epoch(fingerprint_);
+        return call_hamster(parts_, replica_call(*parts_, "", query.SerializeAsString()), answer);
+    }
+
+    [[nodiscard]] bool was_sent(const proto::Version& version) const {
+        const proto::Copy* const copy = meta::copy_of(version, parts_->link);
+        return copy != nullptr && copy->state() != proto::Copy::GIVEN_UP;
+    }
+
+    // Of these keys, the newest versions here that the remote has before the link has sent them.
+    Task<Outcome<>> find_unsent(const proto::ReplicaPage* tops, proto::ReplicaPage* unsent) {
+        proto::ReplicaQuery query;
+        for (const Entry& top : tops->entries()) {
+            CO_TRY_ASSIGN(const auto newest, outcome_here(view_.newest(parts_->bucket, top.key())));
+            if (!newest || was_sent(*newest) || !terms_.wants(top.key(), *newest)) continue;
+            proto::ReplicaQuery::Name* const name = query.add_names();
+            name->set_key(top.key());
+            name->set_id(meta::shown_id_of(*newest));
+        }
+        if (query.names().empty()) co_return Outcome<>();
+        base::reached("transfer.comparison-meets-unsent-version");
+        auto asked = co_await ask(std::move(query), unsent);
+        co_return asked;
+    }
+
+    // One marker on top of another changes nothing for clients. The listing does not tell the kind.
+    Task<Outcome<>> judge_tops(proto::ReplicaQuery query) {
+        if (query.names().empty()) co_return Outcome<>();
+        proto::ReplicaPage found;
+        CO_TRY(co_await ask(std::move(query), &found));
+        proto::ReplicaPage unsent;
+        CO_TRY(co_await find_unsent(&found, &unsent));
+        for (const Entry& entry : found.entries()) {
+            const bool has_newest =
+                std::ranges::count(unsent.entries(), entry.key(), &Entry::key) > 0;
+            CO_TRY_ASSIGN(const auto newest,
+                          outcome_here(view_.newest(parts_->bucket, entry.key())));
+            const bool covers =
+                newest ? (has_newest || was_sent(*newest)) &&
+                             !(newest->delete_marker() && entry.version().delete_marker())
+                       : terms_.is_extra(entry.key(), entry.version());
+            bool will_move =
+                false;  // a second site puts the current version on top when it is told
+            if (covers && newest && terms_.link().pairing() != 0) {
+                CO_TRY_ASSIGN(will_move, is_owed(Expected{entry.key(), *newest, {}}));
+            }
+            page_.add(will_move ? Difference::owed() : Difference::only_there(covers), entry.key(),
+                      entry.id());
+        }
+        co_return Outcome<>();
+    }
+
+    // Also notes where the next page begins.
+    Outcome<std::vector<Expected>> next_expected() {
+        meta::ListQuery list;
+        list.after = cursor_.after().key();
+        list.limit = limit_;
+        const auto marker = base::VersionId::from_bytes(cursor_.after().marker());
+        TRY_ASSIGN(auto listed, outcome_here(view_.list_versions(parts_->bucket, list, marker)));
+        if (listed.truncated && !listed.entries.empty()) {
+            const meta::VersionEntry& last = listed.entries.back();
+            next_.mutable_after()->set_key(last.key);
+            next_.mutable_after()->set_marker(std::string(meta::marker_of(last).view()));
+        } else {
+            next_.set_is_there(true);
+        }
+        std::vector<Expected> expected;
+        std::string key = cursor_.after().key();
+        NewerVersions newer{cursor_.newer_count(), cursor_.newer_ms()};
+        for (meta::VersionEntry& entry : listed.entries) {
+            if (std::exchange(key, entry.key) != entry.key) newer = {};
+            if (!terms_.expects(key, entry.version)) continue;
+            TRY(terms_.set_effective_protection(view_, &entry.version));
+            expected.push_back({key, std::move(entry.version), newer});
+            newer = {newer.count + 1, expected.back().version.modified_ms()};
+        }
+        next_.set_newer_count(newer.count);
+        next_.set_newer_ms(newer.oldest_ms);
+        return expected;
+    }
+
+    Outcome<bool> is_owed(const Expected& entry) {
+        if (owed_key_ != entry.key) {
+            TRY_ASSIGN(owed_, outcome_here(
+                                  meta::pending_of_key(view_, parts_->link, entry.key, kOwedRead)));
+            owed_key_ = entry.key;
+        }
+        const std::string& place = meta::place_of(entry.version);
+        return std::ranges::find(owed_, place, &meta::PendingEntry::place) != owed_.end() ||
+               (owed_.size() == kOwedRead && place > owed_.back().place);
+    }
+
+    // While the remote is upgraded, any page can come from a node before 0.14.0.
+    void judge_bucket() {
+        const bool is_told = found_.has_access();
+        if (is_told && cursor_.after().key().empty())
+            terms_.compare_access(found_.access(), &page_);
+        next_.set_has_met_old_node(cursor_.has_met_old_node() || !is_told);
+        if (is_told || cursor_.has_met_old_node()) return;
+        page_.differences.push_back(
+            {.kind = Kind::kUncheckedBucket,
+             .text =
+                 "lost bytes, encryption and access are NOT checked there: upgrade the remote"});
+    }
+
+    // `unreadable`: here, one for each.
+    Outcome<> judge_all(const std::vector<Expected>& expected,
+                        const std::vector<Difference>& unreadable) {
+        std::map<std::pair<std::string, std::string>, const Entry*> by_name;
+        for (const Entry& entry : found_.entries()) by_name[{entry.key(), entry.id()}] = &entry;
+        std::string key = cursor_.after().key();
+        std::string newer_place = cursor_.newer_place();
+        for (std::size_t index = 0; const Expected& one : expected) {
+            if (std::exchange(key, one.key) != one.key) newer_place.clear();
+            const std::string id = meta::shown_id_of(one.version);
+            const auto at = by_name.find({key, id});
+            const Entry* const there = at == by_name.end() ? nullptr : at->second;
+            Difference difference = unreadable.at(index++);
+            if (difference.text.empty()) difference = judge(one, there, newer_place);
+            if (there != nullptr && terms_.wants(key, one.version)) newer_place = there->place();
+            if (difference.text.empty()) {
+                ++page_.equal;
+                page_.equal_bytes += one.version.size();
+                continue;
+            }
+            TRY_ASSIGN(const bool is_on_its_way, is_owed(one));
+            page_.add(terms_.weigh(std::move(difference), key, one.version, is_on_its_way), key,
+                      id);
+        }
+        if (next_.after().key() == key) next_.set_newer_place(newer_place);
+        return {};
+    }
+
+    // Empty text: a second site holds nothing of it back.
+    [[nodiscard]] Difference held_back(const Expected& one) const {
+        for (const proto::ReplicaPage::HeldBack& held : found_.held_back()) {
+            if (held.key() != one.key || held.id() != meta::shown_id_of(one.version)) continue;
+            if (held.is_refused())
+                return {.kind = Kind::kKept, .text = "the second site has refused this change"};
+            return {.kind = Kind::kOwed,
+                    .text = "it waits for `hamster site consent` at the second site"};
+        }
+        return {};
+    }
+
+    [[nodiscard]] Difference judge(const Expected& one, const Entry* there,
+                                   const std::string& newer_place) const {
+        Difference held = held_back(one);
+        if (there == nullptr) {
+            if (!held.text.empty() && one.version.delete_marker()) return held;
+            const bool is_empty = std::ranges::count(found_.empty_keys(), one.key) > 0;
+            return terms_.missing(one.key, one.version, {&found_.lifecycle(), one.newer, is_empty});
+        }
+        transfer::VersionComparison found = compare_with_replica(terms_, one.version, *there);
+        if (terms_.wants(one.key, one.version) && !newer_place.empty() &&
+            there->place() >= newer_place)
+            found.add_wrong_order();
+        if (there->bytes() == Entry::LOST) {
+            return {.kind = Kind::kLostThere,
+                    .text = "its bytes are lost there. `verify -mend` puts them back",
+                    .is_repairable = found.different.empty()};
+        }
+        if (there->bytes() == Entry::UNAVAILABLE) {
+            return {.kind = Kind::kUnchecked,
+                    .text = "it cannot be read there now: see `hamster status` there"};
+        }
+        if (there->bytes() == Entry::NO_KEY &&
+            s3::ops::check_master(view_, one.version.encryption())) {
+            return {.kind = Kind::kLostThere,
+                    .text =
+                        "its key there is disabled or cannot be opened: see `hamster kms key list` "
+                        "there"};
+        }
+        if (held.text.empty()) return terms_.explain(found);
+        std::erase(found.different, "tags");
+        return found.different.empty() ? held : terms_.explain(found);
+    }
+
+    const LinkContext* parts_;
+    const meta::View view_;
+    const LinkRules terms_;
+    const std::string fingerprint_;
+    const proto::ReplicaCursor cursor_;
+    const std::size_t limit_;
+    proto::ReplicaPage found_;  // by name
+    proto::ReplicaCursor next_;
+    ComparedPage page_;
+    std::string owed_key_;
+    std::vector<meta::PendingEntry> owed_;
+};
+
+}  // namespace
+}  // namespace hamster_comparison
+
+runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkContext* parts,
+                                                                    std::string fingerprint,
+                                                                    std::string after) {
+    proto::ReplicaCursor cursor;
+    const auto bytes = base::hex_decode(after);
+    if (!bytes || !cursor.ParseFromString(*bytes)) {
+        co_return std::unexpected(
+            s3client::Failure{.message = "this is no position of a comparison: begin again"});
+    }
+    auto viewed = co_await parts->context->metadata->view();
+    CO_TRY_ASSIGN(meta::View view, outcome_here(std::move(viewed)));
+    CO_TRY_ASSIGN(LinkRules terms, LinkRules::read(view, *parts, LinkRules::For::kComparing));
+    hamster_comparison::Comparison comparison(parts, std::move(view), std::move(terms),
+                                              std::move(fingerprint), cursor);
+    auto pass = cursor.is_there() ? comparison.from_there() : comparison.from_here();
+    auto page = co_await std::move(pass);
+    co_return page;
+}
+
+transfer::VersionComparison compare_with_replica(const LinkRules& terms, const proto::Version& here,
+                                                 const proto::ReplicaPage::Entry& there) {
+    transfer::ObservedVersion original = transfer::observed_in_full(here);
+    transfer::ObservedVersion copy = transfer::observed_in_full(there.version());
+    if (there.bytes() != proto::ReplicaPage::Entry::NOT_TOLD) {
+        transfer::add_protection(here, &original);
+        transfer::add_protection(there.version(), &copy);
+    }
+    return terms.compare(std::move(original), std::move(copy));
+}
+
+}  // namespace hamster::replication

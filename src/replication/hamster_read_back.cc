@@ -1,0 +1,108 @@
+// A Hamster may keep its own tags or lock, use another key, or have lost the bytes. So a version
+// that was there already, or that has arrived with a note, counts only when it is read back.
+#include <utility>
+
+#include "replication/hamster_wire.h"
+#include "replication/local_body.h"
+
+namespace hamster::replication {
+
+namespace hamster_read_back {
+namespace {
+
+using runtime::Task;
+using s3client::Outcome;
+using Entry = proto::ReplicaPage::Entry;
+
+// The remote checks all bytes before it stores one. They come twice in one request, because a load
+// balancer may give the next request to another node.
+class BodyTwice final : public http::BodySource {
+  public:
+    BodyTwice(const LinkContext* parts, const OutgoingVersion* outgoing, objects::ByteRange range,
+              const std::string& front)
+        : length_(range.length),
+          once_(front.size() + range.length),
+          body_(parts, outgoing, range, front) {}
+
+    [[nodiscard]] std::optional<std::uint64_t> size() const override { return once_ + length_; }
+    Task<Result<base::Bytes>> read(std::uint64_t offset) override {
+        return body_.read(offset < once_ ? offset : offset - length_);
+    }
+    [[nodiscard]] const std::string& refusal() const { return body_.refusal(); }
+
+  private:
+    std::uint64_t length_;
+    std::uint64_t once_;
+    LocalBody body_;
+};
+
+// Answers why they are still lost; empty: they are back.
+Task<Outcome<std::string>> put_back(const LinkContext* parts, const OutgoingVersion* outgoing,
+                                    proto::ReplicaRequest request, const Entry* there) {
+    const std::string lost = "its bytes are lost there, and ";
+    if (there->lost().empty())
+        co_return lost + "cannot be put back now: see `hamster status` there";
+    if (outgoing->version.encryption().kind() == proto::Encryption::CLIENT)
+        co_return lost + "only `hamster put-back` can take the key of its client";
+    const std::uint64_t size = outgoing->version.size();
+    request.set_step(proto::ReplicaRequest::PUT_BACK);
+    for (const Entry::Range& part : there->lost()) {
+        if (part.offset() > size || part.length() > size - part.offset())
+            co_return lost + "it asks for more than the version has";
+        request.set_offset(part.offset());
+        s3client::Call call = replica_call(*parts, outgoing->key, request.SerializeAsString());
+        BodyTwice body(parts, outgoing, {part.offset(), part.length()},
+                       std::exchange(call.body, std::string()));
+        call.source = &body;
+        proto::ReplicaAnswer answer;
+        const auto asked = co_await call_hamster(parts, std::move(call), &answer);
+        if (!asked && !body.refusal().empty()) co_return lost + body.refusal();
+        // Another version that shares the part may just have brought it back.
+        if (!asked && (asked.error().message.contains("has lost no body") ||
+                       asked.error().message.contains("has other blobs")))
+            continue;
+        CO_TRY(asked);
+    }
+    co_return std::string();
+}
+
+Outcome<ReadBack> judge(const LinkContext& parts, proto::Version here,
+                        const proto::ReplicaPage& page) {
+    const Entry& there = page.entries(0);
+    const meta::View view = parts.context->metadata->here();
+    TRY_ASSIGN(const LinkRules terms, LinkRules::read(view, parts, LinkRules::For::kSending));
+    TRY(terms.set_effective_protection(view, &here));
+    transfer::VersionComparison found = compare_with_replica(terms, here, there);
+    // A second site counts what waits for its consent itself.
+    if (!page.held_back().empty()) std::erase(found.different, "tags");
+    if (found.different.empty()) return ReadBack{};
+    const bool hardens = terms.hardens(here, there.version());
+    return ReadBack{"its bytes have arrived, but " + terms.explain(found).text,
+                    hardens ? there.version().retention().until_ms() : 0};
+}
+
+}  // namespace
+}  // namespace hamster_read_back
+
+runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkContext* parts,
+                                                             const OutgoingVersion* outgoing,
+                                                             proto::ReplicaRequest whole) {
+    proto::ReplicaQuery query;
+    query.set_epoch(whole.epoch());
+    proto::ReplicaQuery::Name* const name = query.add_names();
+    name->set_key(outgoing->key);
+    name->set_id(whole.foreign().origin().version());
+    proto::ReplicaPage page;
+    CO_TRY(
+        co_await call_hamster(parts, replica_call(*parts, "", query.SerializeAsString()), &page));
+    if (page.entries().empty()) co_return ReadBack{"the remote has taken it, but does not show it"};
+    const proto::ReplicaPage::Entry& there = page.entries(0);
+    if (there.bytes() == proto::ReplicaPage::Entry::LOST) {
+        CO_TRY_ASSIGN(const auto why, co_await hamster_read_back::put_back(
+                                          parts, outgoing, std::move(whole), &there));
+        if (!why.empty()) co_return ReadBack{why};
+    }
+    co_return hamster_read_back::judge(*parts, outgoing->version, page);
+}
+
+}  // namespace hamster::replication

@@ -1,0 +1,41 @@
+// The client side of the replication protocol between two Hamster clusters: protobuf messages in S3
+// requests with the subresource `?replica` (docs/formats/replicas.md). It also declares the
+// comparison and the verification that the Destination for a Hamster (hamster.cc) builds on those
+// requests. Use it on the event loop of the Context.
+#pragma once
+
+#include <string>
+
+#include "proto/replica.pb.h"
+#include "replication/destination.h"
+#include "replication/link_rules.h"
+
+namespace hamster::replication {
+
+// Builds a request whose body is the framed `message`. With an empty `key` it addresses the bucket.
+s3client::Call replica_call(const LinkContext& parts, std::string key, const std::string& message);
+// Sends the request and parses the response. A response that is not of this protocol is a Failure.
+runtime::Task<s3client::Outcome<>> call_hamster(const LinkContext* parts, s3client::Call call,
+                                                google::protobuf::MessageLite* answer);
+
+// As Destination::compare(). hamster_compare.cc
+runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkContext* parts,
+                                                                    std::string fingerprint,
+                                                                    std::string after);
+
+// `here` must have gone through LinkRules::set_effective_protection(). Defined in
+// hamster_compare.cc.
+transfer::VersionComparison compare_with_replica(const LinkRules& terms, const proto::Version& here,
+                                                 const proto::ReplicaPage::Entry& there);
+
+struct ReadBack {
+    std::string refusal = {};           // as in Arrival
+    std::uint64_t harden_until_ms = 0;  // see LinkRules::hardens(); 0: no
+};
+// Verifies a version that the remote says it has, and sends again any bytes that are lost there.
+// Both pointers must outlive the call. Defined in hamster_read_back.cc.
+runtime::Task<s3client::Outcome<ReadBack>> read_replica_back(const LinkContext* parts,
+                                                             const OutgoingVersion* outgoing,
+                                                             proto::ReplicaRequest whole);
+
+}  // namespace hamster::replication

@@ -1,0 +1,289 @@
+#include "replication/link_sender.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/units.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+
+namespace hamster::replication {
+
+namespace {
+
+RemoteOrder order_at(const Destination& destination) {
+    return destination.is_hamster() ? RemoteOrder::kAsHere : RemoteOrder::kByArrival;
+}
+
+// Versions that were refused do not count.
+bool has_caught_up(const proto::Link& link) {
+    return link.owed() <= link.failed() && link.sweep() == proto::Link::NO_SWEEP;
+}
+
+proto::SettleCopies::Item settlement_of(const meta::PendingEntry& entry) {
+    proto::SettleCopies::Item item;
+    item.set_key(entry.key);
+    item.set_place(entry.place);
+    item.set_ticket(entry.owed.ticket());
+    item.set_changes(entry.owed.changes());
+    return item;
+}
+
+}  // namespace
+
+LinkSender::LinkSender(const transfer::Context* context, jobs::Job* job, const proto::Link& link,
+                       proto::Remote remote, jobs::RateLimiter* pace, LinkConnection::Open open)
+    : context_(context),
+      job_(job),
+      link_(link.number()),
+      throttle_(context, pace, [job](runtime::Micros time) { return job->pause(time); }),
+      connection_(
+          {.context = context,
+           .throttle = &throttle_,
+           .link = link_,
+           .bucket = base::BucketId::from_bytes(link.bucket_id()).value_or(base::BucketId{}),
+           .remote_bucket = link.remote_bucket(),
+           .job = job},
+          std::move(remote), std::move(open)),
+      queue_(&context->options, &context->world->random),
+      result_writer_(context, job, link_),
+      sending_(context->options.parallel),
+      error_(link.error()),
+      copied_before_(link.copied()) {
+    if (!error_.empty()) job_->note_error(error_);
+}
+
+runtime::Task<void> LinkSender::stop() {
+    HAMSTER_ASSERT(!job_->goes_on());
+    connection_.abort();
+    co_await sweep_.close();
+    co_await tasks_.close();
+    co_await result_writer_.stop();
+}
+
+std::optional<proto::Link> LinkSender::link_in(const meta::View& view) const {
+    return meta::link_numbered(view, link_).value_or(std::nullopt);
+}
+
+jobs::Next LinkSender::step(const meta::View& view, const proto::Link& link) {
+    const runtime::Executor& loop = context_->world->executor;
+    if (link.sweep() != proto::Link::NO_SWEEP && sweep_.count() == 0) {
+        runtime::spawn(loop, sweep_, "sweep a link", sweep());
+    }
+    if (connection_.begin_if_due()) runtime::spawn(loop, tasks_, "connect a link", connect());
+    if (const Destination* const destination = connection_.destination()) {
+        if (link.owed() <= link.failed() && !queue_.has_keys()) set_error({});
+        start_keys(queue_.take_due(view, link, order_at(*destination), context_->now()));
+    }
+    // What an earlier sender has noted can be applied after this one began.
+    if (link.error().empty() != error_.empty() && result_writer_.is_idle() && job_->goes_on()) {
+        result_writer_.set_error(error_);
+    }
+    return report(link).after(rest(link));
+}
+
+jobs::Next LinkSender::report(const proto::Link& link) {
+    if (has_caught_up(link)) copied_before_ = link.copied();
+    if (has_caught_up(link) && link.owed() == 0 && error_.empty()) return jobs::Next::idle();
+    const std::uint64_t done = link.copied() - std::min(link.copied(), copied_before_);
+    const bool knows_all = link.sweep() == proto::Link::NO_SWEEP;
+    job_->report({.done = done, .total = knows_all ? done + link.owed() : 0, .unit = "versions"});
+    // One version can take days, and so can a sweep that finds nothing.
+    const std::uint64_t work =
+        throttle_.bytes_passed() + pages_swept_ + result_writer_.items_settled();
+    const bool has_worked = std::exchange(work_reported_, work) != work;
+    if (!error_.empty()) {  // the bytes of an attempt say nothing until it has ended
+        if (job_->status().failures == 0) job_->note_error(error_);
+        return error_.contains(kConsentHint) ? jobs::Next::waits_for("the consent of the remote")
+                                             : jobs::Next::busy();
+    }
+    if (has_worked) job_->advance();
+    std::string wait = waits_for(link);
+    return wait.empty() ? jobs::Next::busy() : jobs::Next::waits_for(std::move(wait));
+}
+
+// None of these is a stall: the alarms replication_lags and _refused cover them.
+std::string LinkSender::waits_for(const proto::Link& link) const {
+    const bool sends = connection_.destination() != nullptr && queue_.has_keys();
+    if (sends) return std::string(throttle_.waits_for());
+    if (!has_caught_up(link)) return {};
+    return "the next attempt with " + base::count_text(link.failed(), "refused version");
+}
+
+runtime::Micros LinkSender::rest(const proto::Link& link) const {
+    using State = LinkConnection::State;
+    const runtime::Time now = context_->now();
+    runtime::Time until = now;
+    if (connection_.state() == State::kDown && link.sweep() == proto::Link::NO_SWEEP) {
+        until = connection_.due_at();
+    } else if (connection_.state() == State::kUp && has_caught_up(link) && !queue_.has_keys()) {
+        until = std::min(connection_.due_at(), queue_.retry_at());
+    }
+    return std::max<runtime::Micros>(until - now,
+                                     std::chrono::milliseconds(context_->options.look_every_ms));
+}
+
+void LinkSender::set_error(std::string error) {
+    if (error == error_ || !job_->goes_on()) return;
+    if (error.empty()) {
+        job_->advance();
+    } else {
+        job_->note_error(error);
+    }
+    error_ = std::move(error);
+    result_writer_.set_error(error_);
+}
+
+runtime::Task<void> LinkSender::sweep() {
+    co_await runtime::yield();
+    while (job_->goes_on()) {
+        const auto link = link_in(context_->metadata->here());
+        if (!link || link->sweep() == proto::Link::NO_SWEEP) break;
+        proto::Command command;
+        command.mutable_sweep_link()->set_link(link_);
+        command.mutable_sweep_link()->set_limit(static_cast<std::uint32_t>(
+            std::min<std::size_t>(context_->options.page_size, meta::kMaxSwept)));
+        const runtime::Time began = context_->now();
+        const auto answer = co_await context_->metadata->propose(std::move(command));
+        if (!answer) job_->note_error("cannot look through the bucket: " + answer.error().context);
+        if (!answer || answer->status() != proto::Answer::OK) break;  // until the next step
+        ++pages_swept_;
+        start_next_keys();
+        // Clients get at least half of the time.
+        const runtime::Micros took = context_->now() - began;
+        const runtime::Micros pause = context_->must_yield()
+                                          ? transfer::Throttle::kYield
+                                          : std::min(took, transfer::Throttle::kYield);
+        co_await job_->pause(pause);
+    }
+    queue_.end_pause();
+}
+
+runtime::Task<void> LinkSender::connect() {
+    co_await runtime::yield();
+    const bool was_in_outage = connection_.is_in_outage();
+    const auto link = link_in(context_->metadata->here());
+    const auto connected = co_await connection_.connect();
+    if (!connected) co_return set_error(connected.error().text());
+    // A site's link fails until its bucket has followed, and its first version can take hours.
+    if (link && link->pairing() != 0 && link->epoch().empty()) set_error({});
+    if (was_in_outage) queue_.rewind();
+    start_next_keys();
+}
+
+void LinkSender::start_keys(LinkQueue::Keys keys) {
+    for (std::string& key : keys) {
+        runtime::spawn(context_->world->executor, tasks_, "replicate a key",
+                       send_key(std::move(key)));
+    }
+}
+
+void LinkSender::start_next_keys() {
+    const Destination* const destination = connection_.destination();
+    if (!job_->goes_on() || destination == nullptr) return;
+    const meta::View view = context_->metadata->here();
+    if (const auto link = link_in(view))
+        start_keys(queue_.take(view, *link, order_at(*destination)));
+}
+
+runtime::Task<void> LinkSender::send_key(std::string key) {
+    co_await runtime::yield();  // work that never waits must not start the next inside itself
+    KeyTask task{.key = std::move(key)};
+    while (job_->goes_on() && task.state == KeyTask::State::kSending) {
+        co_await sending_.acquire(1);
+        std::optional<Item> item = co_await send_next(&task);
+        sending_.release(1);
+        if (!item) continue;
+        task.last = *item;
+        co_await result_writer_.settle(std::move(*item));
+    }
+    if (task.state == KeyTask::State::kFinished) {
+        queue_.finish(task.key);
+    } else {
+        queue_.skip(task.key);
+    }
+    start_next_keys();
+}
+
+runtime::Task<std::optional<LinkSender::Item>> LinkSender::send_next(KeyTask* task) {
+    const auto skip = [task] {
+        task->state = KeyTask::State::kSkipped;
+        return std::nullopt;
+    };
+    std::shared_ptr<Destination> destination = co_await connection_.wait_until_up();
+    if (destination == nullptr) co_return skip();
+    if (queue_.has_new_turn(task->key)) task->from.clear();
+    queue_.note_read(task->key);
+    Item item;
+    std::optional<OutgoingVersion> outgoing;
+    {  // no view is held while a body travels
+        const auto view = co_await context_->metadata->view();
+        if (!view || !job_->goes_on()) co_return skip();
+        const auto link = link_in(*view);
+        if (!link || waits_for_sweep(*link, order_at(*destination), task->key)) co_return skip();
+        const auto next = next_pending(*view, link_, task->key, task->from, queue_.taken());
+        if (!next) co_return skip();
+        const std::optional<meta::PendingEntry>& entry = next->entry;
+        if (!entry) {
+            task->from = next->goes_on;
+            if (task->from.empty() && !queue_.has_new_turn(task->key)) {
+                task->state = KeyTask::State::kFinished;
+            }
+            co_return std::nullopt;
+        }
+        item = settlement_of(*entry);
+        task->from = item.place();
+        if (item.ticket() == task->last.ticket() && item.changes() == task->last.changes()) {
+            connection_.note_tried(item.ticket());  // its settlement has changed nothing
+            co_return skip();
+        }
+        auto read =
+            outgoing_version_for(*view, *link, *entry, connection_.tried_to(), context_->cluster);
+        if (!read && read.error().code != Code::kCorrupt) co_return skip();
+        if (!read) {
+            item.set_outcome(proto::SettleCopies::FAILED);
+            item.set_failure(read.error().context);
+            co_return item;
+        }
+        outgoing = std::move(*read);
+    }
+    if (!outgoing) {
+        item.set_outcome(proto::SettleCopies::DROPPED);
+        co_return item;
+    }
+    auto sent = co_await deliver(std::move(destination), std::move(*outgoing), std::move(item));
+    if (!sent) co_return skip();
+    co_return sent;
+}
+
+runtime::Task<std::optional<LinkSender::Item>> LinkSender::deliver(
+    std::shared_ptr<Destination> destination, OutgoingVersion outgoing, Item item) {
+    auto arrival = co_await destination->send(std::move(outgoing));
+    if (!arrival) {
+        connection_.note_tried(item.ticket());
+        if (destination.get() == connection_.destination()) {
+            connection_.note_failed_send();
+            set_error(arrival.error().text());
+        }
+        co_return std::nullopt;
+    }
+    if (arrival->remote_version.size() > meta::kMaxOriginVersionBytes) {
+        arrival->refusal = "the remote has given it a version id that is too long";
+    }
+    if (!arrival->refusal.empty()) {
+        connection_.note_tried(item.ticket());
+        item.set_outcome(proto::SettleCopies::FAILED);
+        item.set_failure(arrival->refusal.substr(0, meta::kMaxFailureBytes));
+        co_return item;
+    }
+    if (destination.get() == connection_.destination()) {
+        connection_.note_sent();
+        set_error({});
+    }
+    item.set_receipts(arrival->receipts);
+    item.set_remote_version(std::move(arrival->remote_version));
+    co_return item;
+}
+
+}  // namespace hamster::replication

@@ -1,0 +1,179 @@
+#include "replication/links.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "meta/schema/site.h"
+#include "replication/link_sender.h"
+#include "replication/shared_client.h"
+
+namespace hamster::replication {
+
+using runtime::Task;
+
+namespace {
+
+// Has a sender for each time that this node leads.
+struct LinkJob {
+    const transfer::Context* context = nullptr;
+    std::uint64_t number = 0;
+    proto::Remote remote;
+    std::shared_ptr<jobs::RateLimiter> pace;
+    LinkConnection::Open open;
+    std::shared_ptr<std::weak_ptr<SharedClient>> newest_shared;  // of all jobs
+    std::shared_ptr<SharedClient> shared = {};  // null unless it sends to a second site
+    std::unique_ptr<LinkSender> sender = {};
+
+    LinkConnection::Open way_to_remote() {
+        if (open || remote.name() != meta::kSiteRemote) return open;
+        shared = newest_shared->lock();
+        if (shared == nullptr || !shared->serves(remote)) {
+            shared = std::make_shared<SharedClient>(context->options, remote);
+            *newest_shared = shared;
+        }
+        shared->join();
+        return std::bind_front(&SharedClient::open, shared.get());
+    }
+
+    jobs::Step step(jobs::Job* job) {
+        const meta::View view = context->metadata->here();
+        CO_TRY_ASSIGN(const auto link, meta::link_numbered(view, number));
+        if (!link) co_return jobs::Next::done();
+        if (jobs::is_egress_closed(context->egress_gate)) co_return jobs::waits_for_egress_gate();
+        if (sender == nullptr) {
+            sender = std::make_unique<LinkSender>(context, job, *link, remote, pace.get(),
+                                                  way_to_remote());
+        }
+        co_return sender->step(view, *link);
+    }
+
+    Task<void> resign() {
+        if (shared != nullptr) shared->leave();
+        if (sender != nullptr) co_await sender->stop();
+        sender.reset();
+        shared.reset();
+    }
+};
+
+// The loop of the context, except where said.
+class LinkJobs {
+  public:
+    LinkJobs(const transfer::Context* context, runtime::World* control, jobs::Group* group,
+             LinkConnection::Open open)
+        : context_(context), control_(control), group_(group), open_(std::move(open)) {}
+
+    jobs::Step step() {
+        std::erase_if(jobs_, [](const auto& one) { return one.second.job->has_ended(); });
+        std::erase_if(paces_, [](const auto& one) { return one.second.use_count() == 1; });
+        const Result<void> read = read_rows();
+        for (auto& [number, entry] : jobs_) {
+            // A row that cannot be read does not stop the links that run.
+            if (read && entry.row == entry.row_at_wake) continue;
+            entry.row_at_wake = entry.row;
+            co_await runtime::run_on(control_->executor, start_or_wake(&entry));
+        }
+        CO_TRY(read);
+        co_return jobs::Next::idle();
+    }
+
+    Task<void> resign() {
+        for (const auto& [number, entry] : jobs_) entry.job->end();
+        co_return;
+    }
+
+  private:
+    struct Entry {
+        jobs::Spec spec;  // until it is started
+        std::shared_ptr<jobs::Job> job;
+        // These three are serialized.
+        std::string remote;  // that it was made for, without the rate
+        std::string row;
+        std::string row_at_wake;
+    };
+
+    // Without links it costs one seek.
+    Result<void> read_rows() {
+        const meta::View view = context_->metadata->here();
+        TRY_ASSIGN(const auto links, meta::all_links(view));
+        for (const auto& [number, entry] : jobs_) {
+            if (!std::ranges::binary_search(links, number, {}, &proto::Link::number))
+                entry.job->end();
+        }
+        if (links.empty()) return {};
+        TRY_ASSIGN(auto remotes, meta::remotes(view));
+        TRY_ASSIGN(auto second_site, meta::remote_named(view, meta::kSiteRemote));
+        if (second_site) remotes.push_back(std::move(*second_site));
+        for (const proto::Link& link : links) {
+            const auto remote = std::ranges::find(remotes, link.remote(), &proto::Remote::name);
+            if (remote != remotes.end()) follow(link, *remote);
+        }
+        return {};
+    }
+
+    void follow(const proto::Link& link, proto::Remote remote) {
+        std::shared_ptr<jobs::RateLimiter>& pace = paces_[remote.name()];
+        if (pace == nullptr) pace = std::make_shared<jobs::RateLimiter>(&context_->world->clock);
+        pace->set_rate(remote.bytes_per_s());
+        remote.clear_bytes_per_s();
+        Entry& entry = jobs_[link.number()];
+        entry.row = link.SerializeAsString();
+        if (entry.job == nullptr) {
+            entry.remote = remote.SerializeAsString();
+            entry.spec =
+                spec_for(link, {context_, link.number(), std::move(remote), pace, open_, shared_});
+        } else if (entry.remote != remote.SerializeAsString()) {
+            // The next one begins when this one has ended, and first tries what has failed.
+            entry.job->end();
+        }
+    }
+
+    [[nodiscard]] jobs::Spec spec_for(const proto::Link& link, LinkJob made) const {
+        const auto work = std::make_shared<LinkJob>(std::move(made));
+        return {.name = "replication",
+                .subject =
+                    fmt::format("{} to {}/{}", link.bucket(), link.remote(), link.remote_bucket()),
+                .who = jobs::RunsOn::kLeader,
+                .has_own_alarm = true,
+                .every = std::chrono::milliseconds(context_->options.look_every_ms),
+                .loop = context_->world,
+                .step = [work](jobs::Job* job) { return work->step(job); },
+                .resign = [work] { return work->resign(); }};
+    }
+
+    // Control loop, while the step waits for it.
+    Task<void> start_or_wake(Entry* entry) {
+        if (entry->job != nullptr) co_return entry->job->wake();
+        entry->job = group_->add(std::exchange(entry->spec, {}));
+    }
+
+    const transfer::Context* context_;
+    runtime::World* control_;
+    jobs::Group* group_;
+    LinkConnection::Open open_;
+    std::shared_ptr<std::weak_ptr<SharedClient>> shared_ =
+        std::make_shared<std::weak_ptr<SharedClient>>();
+    std::map<std::string, std::shared_ptr<jobs::RateLimiter>> paces_;  // by remote
+    std::map<std::uint64_t, Entry> jobs_;                              // by link
+};
+
+}  // namespace
+
+jobs::Spec links_spec(const transfer::Context* context, runtime::World* control, jobs::Group* group,
+                      LinkConnection::Open open) {
+    const auto links = std::make_shared<LinkJobs>(context, control, group, std::move(open));
+    return {.name = "replication-links",
+            .who = jobs::RunsOn::kLeader,
+            .is_chore = true,
+            .every = std::chrono::milliseconds(context->options.look_every_ms),
+            .loop = context->world,
+            .step = [links](jobs::Job*) { return links->step(); },
+            .resign = [links] { return links->resign(); }};
+}
+
+}  // namespace hamster::replication

@@ -1,0 +1,278 @@
+// Finds a version at a store that makes its own ids, so that it is never made twice.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "base/encoding.h"
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "meta/view/named_versions.h"
+#include "replication/other_store.h"
+
+namespace hamster::replication::other_store {
+
+using runtime::Task;
+using s3client::Outcome;
+
+namespace {
+
+constexpr std::string_view kNullMark = "null-";
+
+// What the remote has of a key, above the newest copy of a version that is older than ours.
+struct Above {
+    RemotePosition spot = {};
+    std::string floor = {};  // the place of that older version; empty: there is none
+    // Their ids, newest first. Only those below every copy of a newer version.
+    std::vector<std::string> markers = {};
+};
+
+struct Marked {
+    std::string place = {};  // empty: not known
+    bool is_here = false;
+};
+Result<Marked> marked_version(const LinkContext& parts, const std::string& key,
+                              std::string_view mark) {
+    if (mark.empty()) return Marked{};
+    const bool is_null = mark.starts_with(kNullMark);
+    const meta::View view = parts.context->metadata->here();
+    TRY_ASSIGN(const auto version, meta::named_version(view, parts.bucket, key,
+                                                       meta::name_of_origin(is_null ? "" : mark)));
+    if (version && mark_of(*version) == mark) return Marked{meta::place_of(*version), true};
+    // It was deleted here. The id of a version that was made here is its place.
+    std::string place =
+        base::hex_decode(is_null ? mark.substr(kNullMark.size()) : mark).value_or("");
+    if (place.size() != 16) place.clear();
+    return Marked{std::move(place), false};
+}
+
+// An entry there stands for another version of the key. False: nothing below it matters.
+bool take_other_version(const Marked& other, const OutgoingVersion& outgoing, Above* above) {
+    if (other.place.empty()) return true;
+    if (other.place < meta::place_of(outgoing.version)) {
+        above->floor = other.place;
+        return false;
+    }
+    if (other.is_here) {
+        above->spot.is_overtaken = true;
+        above->markers.clear();
+    }
+    return true;
+}
+
+// False: nothing below this entry matters.
+Task<Outcome<bool>> look_at_entry(const LinkContext* parts, const OutgoingVersion* outgoing,
+                                  s3client::ListedVersion listed, Above* above) {
+    if (is_original_of(outgoing->version, listed)) {
+        above->spot.found = id_there(listed);
+        co_return false;
+    }
+    const auto namesake = meta::named_version(parts->context->metadata->here(), parts->bucket,
+                                              outgoing->key, meta::name_of_origin(listed.id));
+    if (!namesake) co_return failure_here(namesake.error());
+    if (*namesake && is_original_of(**namesake, listed)) {
+        co_return take_other_version({meta::place_of(**namesake), true}, *outgoing, above);
+    }
+    if (listed.is_marker) {
+        above->markers.push_back(id_there(listed));
+        co_return true;
+    }
+    s3client::VersionName name{parts->remote_bucket, outgoing->key, id_there(listed)};
+    const auto described = co_await describe_there(parts, std::move(name));
+    // Such as a version under the key of a client: no copy of ours.
+    if (!described && described.error().status == 400) co_return true;
+    CO_TRY(described);
+    const std::optional<s3client::VersionInfo>& there = *described;
+    if (!there) co_return true;
+    const std::string mark = mark_in(there->version);
+    if (mark == mark_of(outgoing->version) && listed.size == outgoing->version.size()) {
+        above->spot.found = id_there(listed);
+        co_return false;
+    }
+    const auto marked = marked_version(*parts, outgoing->key, mark);
+    if (!marked) co_return failure_here(marked.error());
+    co_return take_other_version(*marked, *outgoing, above);
+}
+
+// MinIO lists nothing of `a/b` while there is an object `a`. But it shows the newest version.
+Task<Outcome<>> look_at_hidden(const LinkContext* parts, const OutgoingVersion* outgoing,
+                               Above* above) {
+    s3client::Call call{.method = "HEAD", .bucket = parts->remote_bucket, .key = outgoing->key};
+    const auto answer = co_await parts->client->ask(std::move(call));
+    if (!answer && !answer.error().is_transient()) co_return Outcome<>();
+    CO_TRY(answer);
+    s3client::ListedVersion newest{
+        .key = outgoing->key,
+        .id = s3client::one_line(answer->head.find("x-amz-version-id").value_or("")),
+        .etag = s3client::one_line(answer->head.find("etag").value_or("")),
+        .size = base::parse_u64(answer->head.find("content-length").value_or("")).value_or(0)};
+    std::erase(newest.etag, '"');
+    CO_TRY(co_await look_at_entry(parts, outgoing, std::move(newest), above));
+    co_return Outcome<>();
+}
+
+Task<Outcome<Above>> look_from_above(const LinkContext* parts, const OutgoingVersion* outgoing) {
+    Above above;
+    // The key comes first of all that begin with it, and mostly its newest version tells enough.
+    s3client::Listing listing{.bucket = parts->remote_bucket, .prefix = outgoing->key, .limit = 16};
+    for (std::size_t seen = 0; seen < kMostVersionsOfKey; seen += listing.limit) {
+        CO_TRY_ASSIGN(const auto page, co_await s3client::list_versions(parts->client, listing));
+        const bool lists_none =
+            seen == 0 && (page.versions.empty() || page.versions.front().key != outgoing->key);
+        if (lists_none && outgoing->may_be_there && outgoing->key.contains('/')) {
+            CO_TRY(co_await look_at_hidden(parts, outgoing, &above));
+        }
+        for (const s3client::ListedVersion& listed : page.versions) {
+            if (listed.key != outgoing->key) co_return above;
+            CO_TRY_ASSIGN(const auto goes_on,
+                          co_await look_at_entry(parts, outgoing, listed, &above));
+            if (!goes_on) co_return above;
+        }
+        if (!page.is_truncated) co_return above;
+        listing.after = page.next;
+        listing.limit = 500;
+    }
+    co_return std::unexpected(s3client::Failure{
+        .status = 409,
+        .message =
+            fmt::format("it has more than {} other versions of this key", kMostVersionsOfKey)});
+}
+
+// Goes through the markers here, newest first, and tells which of those there are theirs.
+class MarkerCount {
+  public:
+    MarkerCount(const LinkContext* parts, const OutgoingVersion* outgoing, const Above* above,
+                std::set<std::string> waiting)
+        : link_(parts->link),
+          own_(&outgoing->version),
+          above_(above),
+          waiting_(std::move(waiting)),
+          to_(above->markers.size()),
+          is_overtaken_(above->spot.is_overtaken) {}
+
+    // False: it has seen enough.
+    bool take(const proto::Version& version) {
+        const std::string& place = meta::place_of(version);
+        const bool is_newer = place > meta::place_of(*own_);
+        if (place <= above_->floor || (!is_newer && !own_->delete_marker())) return false;
+        if (!version.delete_marker() || place == meta::place_of(*own_)) return true;
+        const std::vector<std::string>& ids = above_->markers;
+        const proto::Copy* copy = meta::copy_of(version, link_);
+        const auto there =
+            copy == nullptr ? ids.end() : std::ranges::find(ids, copy->remote_version());
+        if (there == ids.end()) {
+            // It was sent before ours, but that is not noted yet.
+            if (!is_newer && waiting_.contains(place)) ++unsettled_;
+            return true;
+        }
+        const auto index = static_cast<std::size_t>(there - ids.begin());
+        if (is_newer) {
+            is_overtaken_ = true;
+            from_ = std::max(from_, index + 1);
+        } else {
+            to_ = index;
+        }
+        return is_newer;
+    }
+
+    [[nodiscard]] RemotePosition spot() const {
+        if (own_->delete_marker() && to_ > from_ + unsettled_) {
+            return {.found = above_->markers[to_ - unsettled_ - 1]};
+        }
+        return {.is_overtaken = is_overtaken_, .hides_nothing = true};
+    }
+
+  private:
+    std::uint64_t link_;
+    const proto::Version* own_;
+    const Above* above_;
+    std::set<std::string> waiting_;  // the places of owed versions
+    // Of Above::markers, those in [from_, to_) are not known to be others.
+    std::size_t from_ = 0;
+    std::size_t to_;
+    std::size_t unsettled_ = 0;
+    bool is_overtaken_;
+};
+
+Result<RemotePosition> spot_among_markers(const meta::View& view, const LinkContext& parts,
+                                          const OutgoingVersion& outgoing, const Above& above) {
+    TRY_ASSIGN(const auto owed,
+               meta::pending_of_key(view, parts.link, outgoing.key, kMostVersionsOfKey));
+    std::set<std::string> waiting;
+    for (const meta::PendingEntry& entry : owed) {
+        if (entry.owed.failure().empty()) waiting.insert(entry.place);
+    }
+    MarkerCount count(&parts, &outgoing, &above, std::move(waiting));
+    meta::ListQuery query;
+    query.prefix = outgoing.key;
+    query.limit = 32;
+    std::optional<base::VersionId> after;
+    for (;;) {
+        TRY_ASSIGN(const auto page, view.list_versions(parts.bucket, query, after));
+        for (const meta::VersionEntry& entry : page.entries) {
+            if (entry.key != outgoing.key || !count.take(entry.version)) return count.spot();
+        }
+        if (!page.truncated || page.entries.empty()) return count.spot();
+        query.after = outgoing.key;
+        after = meta::marker_of(page.entries.back());
+    }
+}
+
+}  // namespace
+
+std::string mark_of(const proto::Version& version) {
+    const std::string id = meta::shown_id_of(version);
+    if (!id.empty()) return id;
+    return std::string(kNullMark) + base::hex_encode(base::as_bytes(meta::place_of(version)));
+}
+
+bool is_original_of(const proto::Version& here, const s3client::ListedVersion& there) {
+    if (!here.has_origin() || here.origin().version() != there.id ||
+        here.delete_marker() != there.is_marker) {
+        return false;
+    }
+    return there.is_marker || (here.size() == there.size && here.etag() == there.etag);
+}
+
+std::string mark_in(const proto::Version& there) {
+    for (const proto::Pair& pair : there.headers().user_metadata()) {
+        if (pair.name() == kMarkName) return pair.value();
+    }
+    return {};
+}
+
+Task<Outcome<std::optional<s3client::VersionInfo>>> describe_there(const LinkContext* parts,
+                                                                   s3client::VersionName name) {
+    s3client::Call call = s3client::call_for("HEAD", name);
+    call.headers.clear();  // a checksum may need rights for the key of the bucket
+    const auto answer = co_await parts->client->ask(std::move(call));
+    if (!answer && answer.error().status == 404) co_return std::nullopt;
+    CO_TRY(answer);
+    CO_TRY_ASSIGN(s3client::VersionInfo described, s3client::parse_version_info(answer->head));
+    // The mark may be what has made the metadata longer than we would store it.
+    const auto mark = answer->head.find(fmt::format("x-amz-meta-{}", kMarkName));
+    if (mark && mark_in(described.version).empty()) {
+        proto::Pair* pair = described.version.mutable_headers()->add_user_metadata();
+        pair->set_name(std::string(kMarkName));
+        pair->set_value(std::string(*mark));
+    }
+    co_return described;
+}
+
+Task<Outcome<RemotePosition>> find_remote_position(const LinkContext* parts,
+                                                   const OutgoingVersion* outgoing) {
+    CO_TRY_ASSIGN(auto above, co_await look_from_above(parts, outgoing));
+    above.spot.hides_nothing = above.floor.empty();
+    if (!above.spot.found.empty() || above.markers.empty()) co_return above.spot;
+    const proto::Copy* copy = meta::copy_of(outgoing->version, parts->link);
+    if (copy != nullptr && std::ranges::count(above.markers, copy->remote_version()) > 0) {
+        co_return RemotePosition{.found = copy->remote_version()};
+    }
+    const auto view = co_await parts->context->metadata->view();
+    if (!view) co_return failure_here(view.error());
+    const auto spot = spot_among_markers(*view, *parts, *outgoing, above);
+    if (!spot) co_return failure_here(spot.error());
+    co_return *spot;
+}
+
+}  // namespace hamster::replication::other_store

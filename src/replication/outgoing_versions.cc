@@ -1,0 +1,151 @@
+#include "replication/outgoing_versions.h"
+
+#include <utility>
+
+#include "meta/schema/origin.h"
+#include "meta/schema/replication.h"
+#include "meta/view/fencing_tokens.h"
+
+namespace hamster::replication {
+
+namespace {
+
+constexpr std::size_t kOwedRowsAtOnce = 1000;
+constexpr std::size_t kNeighboursLookedAt = 16;
+
+Result<std::string> as_of_view(const meta::View& view, const base::ClusterId& cluster) {
+    TRY_ASSIGN(const auto bytes, view.rows().get(meta::system_row("applied")));
+    proto::Applied applied;
+    if (!bytes || !applied.ParseFromString(*bytes)) {
+        return fail(Code::kUnavailable, "the metadata does not say how far it has come");
+    }
+    const auto when = meta::commit_order_id(applied.stamp_ms(), base::LogIndex{applied.index()});
+    return std::string(cluster.view()).append(when.view());
+}
+
+// Down to the first one that is not owed. After a promotion, dates need not be in the order of the
+// versions: without a neighbour that has arrived, the newest could come to lie below older ones.
+Result<void> name_older_ones(const meta::View& view, const base::BucketId& bucket,
+                             const proto::Replication& rules, std::uint64_t link,
+                             OutgoingVersion* outgoing) {
+    const std::string& key = outgoing->key;
+    meta::ListQuery query;
+    query.prefix = key;
+    query.after = key;
+    query.limit = kNeighboursLookedAt;
+    std::string place = meta::place_of(outgoing->version);
+    for (std::size_t passed = 0; passed < kOwedRowsAtOnce; passed += kNeighboursLookedAt) {
+        TRY_ASSIGN(const auto older,
+                   view.list_versions(bucket, query, base::VersionId::from_bytes(place)));
+        for (const meta::VersionEntry& entry : older.entries) {
+            if (entry.key != key) return {};
+            place = meta::place_of(entry.version);
+            if (!meta::is_wanted(rules, link, key, entry.version)) continue;
+            if (outgoing->below.size() == kNeighboursLookedAt) outgoing->below.pop_back();
+            (outgoing->older.empty() ? outgoing->older : outgoing->below.emplace_back()) =
+                meta::name_of(entry.version).view();
+            TRY_ASSIGN(const auto owed, view.rows().get(meta::pending_row(link, key, place)));
+            if (!owed) return {};
+        }
+        if (outgoing->older.empty() || older.entries.size() < kNeighboursLookedAt) break;
+    }
+    return {};
+}
+
+// From the top. While dates and order agree, the receiver needs no more than the first page.
+Result<void> name_newer_ones(const meta::View& view, const base::BucketId& bucket,
+                             const proto::Replication& rules, std::uint64_t link,
+                             OutgoingVersion* outgoing) {
+    const std::string& key = outgoing->key;
+    std::vector<std::string>& above = outgoing->above;
+    meta::ListQuery query;
+    query.prefix = key;
+    query.limit = kNeighboursLookedAt;
+    std::string place;
+    for (std::size_t passed = 0; passed < kOwedRowsAtOnce; passed += kNeighboursLookedAt) {
+        TRY_ASSIGN(const auto newer,
+                   view.list_versions(bucket, query, base::VersionId::from_bytes(place)));
+        for (const meta::VersionEntry& entry : newer.entries) {
+            place = meta::place_of(entry.version);
+            if (entry.key != key || place <= meta::place_of(outgoing->version)) return {};
+            if (!meta::is_wanted(rules, link, key, entry.version)) continue;
+            outgoing->newer = meta::name_of(entry.version).view();
+            if (entry.version.modified_ms() >= outgoing->version.modified_ms()) continue;
+            // The highest one stays: it decides which version is current.
+            if (above.size() == kNeighboursLookedAt) above.erase(above.end() - 2);
+            above.insert(above.begin(), outgoing->newer);
+        }
+        if (above.empty()) break;
+        query.after = key;
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<NextPending> next_pending(const meta::View& view, std::uint64_t link, const std::string& key,
+                                 const std::string& from, TicketsTaken taken) {
+    const std::string all = meta::pending_row(link, key, "");
+    const std::string end = meta::after_prefix(all);
+    const auto rows = view.rows().iterate_below(end);
+    NextPending next;
+    std::size_t passed = 0;
+    for (rows->seek(all + from); rows->valid(); rows->next()) {
+        meta::PendingEntry entry{key, std::string(rows->key().substr(all.size())), {}};
+        if (++passed > kOwedRowsAtOnce) {
+            next.goes_on = std::move(entry.place);
+            break;
+        }
+        const std::string_view value = rows->value();
+        if (!entry.owed.ParseFromArray(value.data(), static_cast<int>(value.size()))) continue;
+        const bool waits = entry.owed.failure().empty();
+        if (entry.owed.ticket() <= (waits ? taken.waiting : taken.failed)) {
+            next.entry = std::move(entry);
+            break;
+        }
+        if (waits) break;
+    }
+    TRY(rows->status());
+    return next;
+}
+
+Result<std::optional<OutgoingVersion>> outgoing_version_for(const meta::View& view,
+                                                            const proto::Link& link,
+                                                            const meta::PendingEntry& entry,
+                                                            std::uint64_t tried_to,
+                                                            const base::ClusterId& cluster) {
+    const auto bucket = base::BucketId::from_bytes(link.bucket_id());
+    if (!bucket) return fail(Code::kCorrupt, "the link names no bucket");
+    TRY_ASSIGN(const auto setting, view.setting(*bucket, proto::BucketSetting::kReplication));
+    if (!setting) return fail(Code::kCorrupt, "the bucket of the link has no rules");
+    const proto::Replication& rules = setting->replication();
+    TRY_ASSIGN(auto version, view.version(*bucket, entry.key, entry.id()));
+    if (!version || meta::place_of(*version) != entry.place ||
+        !meta::is_wanted(rules, link.number(), entry.key, *version)) {
+        return std::nullopt;
+    }
+    // What was not owed from its first moment may have gone by an earlier link to the same bucket.
+    const proto::Owed& owed = entry.owed;
+    const bool is_untried = owed.ticket() > tried_to && owed.changes() == 0 &&
+                            owed.failure().empty() &&
+                            owed.since_ms() == meta::made_stamp_of(*version) &&
+                            meta::copy_of(*version, link.number()) == nullptr;
+    OutgoingVersion outgoing{
+        .key = entry.key, .version = std::move(*version), .may_be_there = !is_untried};
+    TRY_ASSIGN(outgoing.as_of, as_of_view(view, cluster));
+    TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
+    if (!recoveries.all().empty()) outgoing.recovered_ms = recoveries.all().rbegin()->at_ms();
+    TRY_ASSIGN(const proto::Baton move, meta::fencing_token_named(view, meta::kMoveFencingToken));
+    outgoing.recovered_ms = std::max(outgoing.recovered_ms, move.noted_ms());
+    // Without them it is placed by its date.
+    Result<void> named = name_newer_ones(view, *bucket, rules, link.number(), &outgoing);
+    outgoing.is_current = named && outgoing.newer.empty();
+    if (named) named = name_older_ones(view, *bucket, rules, link.number(), &outgoing);
+    if (!named && named.error().code != Code::kCorrupt &&
+        named.error().code != Code::kContradiction) {
+        return std::unexpected(named.error());
+    }
+    return outgoing;
+}
+
+}  // namespace hamster::replication

@@ -1,0 +1,40 @@
+// Reads from one view of the metadata what a replication link sends next for an object key: first
+// the row of the next pending version, and then that version with all that the remote needs to
+// place it among the others (a OutgoingVersion). LinkSender calls it. The terms "lane" and "ticket"
+// are explained in link_queue.h. It can be called on any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "replication/destination.h"
+
+namespace hamster::replication {
+
+// For each lane, the last ticket that LinkQueue has handed out.
+struct TicketsTaken {
+    std::uint64_t waiting = 0;
+    std::uint64_t failed = 0;
+};
+
+struct NextPending {
+    std::optional<meta::PendingEntry> entry = {};
+    // without `entry`: the position at which to resume the search, if any
+    std::string goes_on = {};
+};
+// Finds the key's oldest pending version from the position `from` on, if its ticket has been handed
+// out. A version that has failed does not block newer ones.
+Result<NextPending> next_pending(const meta::View& view, std::uint64_t link, const std::string& key,
+                                 const std::string& from, TicketsTaken taken);
+
+// Returns nullopt if the version was deleted, or no replication rule selects it. Earlier attempts
+// may have sent the rows up to the ticket `tried_to`. Only a few versions are searched for
+// neighbours, so deep in a long history `newer` is a newer version, but not the nearest.
+Result<std::optional<OutgoingVersion>> outgoing_version_for(const meta::View& view,
+                                                            const proto::Link& link,
+                                                            const meta::PendingEntry& entry,
+                                                            std::uint64_t tried_to,
+                                                            const base::ClusterId& cluster);
+
+}  // namespace hamster::replication

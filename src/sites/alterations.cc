@@ -1,0 +1,80 @@
+#include "sites/alterations.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "meta/schema/level.h"
+#include "meta/view/links.h"
+#include "meta/view/site_settings.h"
+#include "sites/pairing.h"
+#include "sites/site_calls.h"
+
+namespace hamster::sites {
+
+namespace {
+
+std::uint64_t last_alteration_ms(const proto::SiteRemainder& second) {
+    return second.alterations().empty() ? 0 : second.alterations().rbegin()->at_ms();
+}
+
+bool can_add_doubts(const transfer::Context& context) {
+    const auto level = context.metadata->here().level();
+    return level && level->level() >= meta::kAccountsForReplicasFrom;
+}
+
+}  // namespace
+
+bool has_new_alterations(const proto::SiteReport& report) {
+    return last_alteration_ms(report.second()) != report.doubted_to_ms();
+}
+
+bool may_be_newly_altered(const proto::SiteReport& report, std::string_view bucket_origin) {
+    const auto& all = report.second().alterations();
+    const auto is_new = [&report](const proto::Alteration& one) {
+        return one.at_ms() > report.doubted_to_ms();
+    };
+    const bool may_lack_some = all.size() >= meta::kMaxAlterations && is_new(all.Get(0));
+    return may_lack_some || std::ranges::any_of(all, [&](const proto::Alteration& one) {
+               return is_new(one) && one.bucket() == bucket_origin;
+           });
+}
+
+runtime::Task<Result<void>> doubt_altered_links(const transfer::Context* context,
+                                                proto::SiteReport* report) {
+    if (!has_new_alterations(*report) || !can_add_doubts(*context)) co_return Result<void>{};
+    meta::Group* const metadata = context->metadata;
+    CO_TRY_ASSIGN(const auto links, meta::all_links(metadata->here()));
+    for (const proto::Link& link : links) {
+        if (link.pairing() == 0) continue;
+        CO_TRY_ASSIGN(const auto origin,
+                      meta::origin_of_bucket(metadata->here(), link.bucket_id()));
+        if (!may_be_newly_altered(*report, origin)) continue;
+        proto::Command command;
+        command.mutable_note_comparison()->set_link(link.number());
+        command.mutable_note_comparison()->set_adds_doubt(true);
+        CO_TRY(co_await metadata->propose(
+            std::move(command)));  // it is refused only if the link has gone
+    }
+    report->set_doubted_to_ms(last_alteration_ms(report->second()));
+    co_return Result<void>{};
+}
+
+runtime::Task<Result<void>> wait_for_doubts(const transfer::Context* context) {
+    if (!can_add_doubts(*context)) co_return Result<void>{};
+    CO_TRY_ASSIGN(const proto::Site site, meta::site_of(context->metadata->here()));
+    CO_TRY_ASSIGN(proto::Remote remote, second_site_remote(context->metadata->here()));
+    CO_TRY_ASSIGN(const auto answer,
+                  co_await call_second_site(context, std::move(remote), site.peer()));
+    const std::uint64_t last_ms = last_alteration_ms(answer.remainder());
+    const runtime::Time deadline = context->now() + kSiteCallTimeout;
+    while (context->now() < deadline && !context->is_stopping()) {
+        CO_TRY_ASSIGN(const auto news, meta::site_news_of(context->metadata->here()));
+        proto::SiteReport report;
+        if (report.ParseFromString(news.report()) && report.doubted_to_ms() >= last_ms) break;
+        co_await context->world->clock.sleep(std::chrono::milliseconds(50));
+    }
+    co_return Result<void>{};
+}
+
+}  // namespace hamster::sites

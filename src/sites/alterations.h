@@ -1,0 +1,29 @@
+// Handles alterations: versions that the second site (the read-only replica) has itself removed or
+// changed. The second site reports the affected buckets, and the first site (which takes the
+// writes) marks their replication links as "in doubt". A link stays in doubt until a comparison of
+// both sides has checked the bucket. See docs/formats/sites.md. Runs at the first site, on the
+// event loop of the Context.
+#pragma once
+
+#include <string_view>
+
+#include "proto/site.pb.h"
+#include "transfer/context.h"
+
+namespace hamster::sites {
+
+// Whether the report has alterations, in any bucket or in the given one, whose links are not marked
+// yet. Neither function does I/O.
+bool has_new_alterations(const proto::SiteReport& report);
+bool may_be_newly_altered(const proto::SiteReport& report, std::string_view bucket_origin);
+
+// Marks the links, and records that in `report`, which the caller (SiteClient) then stores. Does
+// nothing at a format level that lacks these marks, so the alterations stay new.
+runtime::Task<Result<void>> doubt_altered_links(const transfer::Context* context,
+                                                proto::SiteReport* report);
+
+// Waits a few seconds at most until the links are marked for all alterations so far. Call it before
+// a comparison, which clears only the marks that were set before it began.
+runtime::Task<Result<void>> wait_for_doubts(const transfer::Context* context);
+
+}  // namespace hamster::sites

@@ -1,0 +1,166 @@
+#include "sites/description_items.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crypto/digest.h"
+#include "crypto/hmac.h"
+#include "crypto/seal.h"
+#include "meta/schema/level.h"
+#include "meta/view/site.h"
+#include "meta/view/site_settings.h"
+#include "sites/description_check.h"
+
+namespace hamster::sites {
+
+namespace item_parts {
+namespace {
+
+// What the pairing itself has set is not worth a word.
+bool is_of_pairing(const proto::BucketSetting& setting, const proto::Site& site) {
+    const auto is_its_rule = [](const auto& rule) { return rule.pairing() != 0; };
+    return (setting.has_replication() &&
+            std::ranges::all_of(setting.replication().rules(), is_its_rule)) ||
+           (setting.has_replicas() &&
+            meta::is_user_of_any_pairing(site, setting.replicas().user_id()));
+}
+
+proto::DescribedBucket told_of(const proto::DescribedBucket& bucket, const proto::Site& site) {
+    proto::DescribedBucket told;
+    if (meta::is_left_out(site, bucket.name())) {
+        told.set_name(bucket.name());
+        told.set_origin(bucket.origin());
+        told.set_is_left_out(true);
+        return told;
+    }
+    told = bucket;
+    told.clear_settings();
+    for (const proto::BucketSetting& setting : bucket.settings()) {
+        if (is_of_pairing(setting, site)) continue;
+        proto::BucketSetting& one = *told.add_settings() = setting;
+        if (one.has_notifications()) one.mutable_notifications()->Clear();
+        if (one.has_replication()) one.mutable_replication()->Clear();
+        if (one.has_replicas()) one.mutable_replicas()->Clear();
+    }
+    return told;
+}
+
+}  // namespace
+}  // namespace item_parts
+
+std::string add_received_item(const proto::HeardItem& heard, const crypto::Key256& key,
+                              Description* wanted) {
+    if (heard.item().empty()) return "It needs a higher level. Finish the upgrade of this site.";
+    proto::Described item;
+    if (!item.ParseFromString(heard.item()) || item_name(item) != heard.name() ||
+        !item.secret().empty()) {
+        return "This release cannot read it. Upgrade this site.";
+    }
+    if (!heard.sealed_secret().empty()) {
+        auto secret =
+            crypto::open(key, base::as_bytes(heard.sealed_secret()), base::as_bytes(heard.name()));
+        if (!secret || secret->size() > crypto::kMaxSecret) return "Its secret does not open.";
+        item.set_secret(std::move(*secret));
+    }
+    std::string flaw = item.has_cluster() || item.has_master_key() ? validation_error_of(item) : "";
+    if (flaw.empty() || item.has_cluster()) wanted->add(std::move(item));
+    return flaw;
+}
+
+void fit_to_level(proto::DescribedBucket* bucket, std::uint32_t level) {
+    if (level < meta::kCompressesFrom) set_setting(bucket, proto::BucketSetting::kCompression, {});
+    if (level < meta::kWebsitesFrom) set_setting(bucket, proto::BucketSetting::kWebsite, {});
+}
+
+void fit_to_level(Description* description, std::uint32_t level) {
+    if (level < meta::kCompressesFrom) description->cluster.mutable_settings()->clear_compression();
+    for (auto& [name, bucket] : description->buckets) fit_to_level(&bucket, level);
+    for (auto& [id, pair] : description->keys) {
+        if (level >= meta::kTracksMakersFrom) break;
+        pair.mutable_key()->clear_made_by();
+        pair.mutable_key()->clear_secret_since_ms();
+    }
+    if (level < meta::kLikeMinioFrom) {
+        for (auto& [id, pair] : description->keys) pair.mutable_key()->clear_description();
+        for (auto& [id, provider] : description->entities) {
+            if (entity_in(provider).token_rules().empty()) continue;
+            provider.mutable_entity()->mutable_entity()->clear_token_rules();
+        }
+    }
+    if (level >= meta::kTracksKeysFrom) return;
+    for (auto& [id, user] : description->entities) user.mutable_entity()->clear_stopped_ms();
+    for (auto& [id, pair] : description->keys) {
+        pair.mutable_key()->clear_stopped_ms();
+        pair.mutable_key()->clear_name();
+    }
+}
+
+std::map<std::string, proto::HeardItem> items_beyond_level(const Description& own,
+                                                           const proto::Site& site,
+                                                           std::uint32_t level) {
+    std::map<std::string, proto::HeardItem> items;
+    if (level >= meta::kWebsitesFrom) return items;
+    for (const auto& [name, bucket] : own.buckets) {
+        if (!is_set(setting_in(bucket, proto::BucketSetting::kWebsite)) ||
+            meta::is_left_out(site, name))
+            continue;
+        const std::string label = website_item_name(name);
+        items[label].set_name(label);
+        items[label].set_digest(crypto::sha256(base::as_bytes(label)));
+    }
+    return items;
+}
+
+std::map<std::string, proto::HeardItem> items_to_send(Description own, const proto::Site& site,
+                                                      const crypto::Key256& key,
+                                                      crypto::KeySource* nonces) {
+    own.cluster.mutable_settings()->clear_feed_bytes();
+    own.cluster.mutable_settings()->clear_feed_age_ms();
+    for (auto& [name, bucket] : own.buckets) bucket = item_parts::told_of(bucket, site);
+    // A plain hash would let whoever reads the metadata guess a weak secret.
+    const crypto::Key256 for_digests =
+        crypto::HmacKey(key).derive(base::as_bytes(std::string_view("digests")));
+    std::map<std::string, proto::HeardItem> items;
+    for (proto::Described& item : own.items()) {
+        if (meta::is_user_of_any_pairing(site, entity_in(item).id()) ||
+            meta::is_user_of_any_pairing(site, item.key().user_id())) {
+            continue;
+        }
+        const std::string name = item_name(item);
+        proto::HeardItem& told = items[name];
+        told.set_name(name);
+        told.set_digest(
+            crypto::hmac_sha256(for_digests.bytes(), base::as_bytes(item.SerializeAsString())));
+        if (!item.secret().empty()) {
+            told.set_sealed_secret(
+                crypto::seal(nonces, key, base::as_bytes(item.secret()), base::as_bytes(name)));
+        }
+        item.clear_secret();
+        told.set_item(item.SerializeAsString());
+    }
+    return items;
+}
+
+Result<SyncInputs> read_sync_inputs(const meta::View& view, const crypto::SecretRing& secrets,
+                                    const crypto::Key256& key) {
+    SyncInputs at;
+    TRY_ASSIGN(at.site, meta::site_of(view));
+    TRY_ASSIGN(at.head, meta::following(view));
+    TRY_ASSIGN(at.here, identities_of(view, secrets));
+    TRY_ASSIGN(const auto items, meta::received_items_but_buckets(view));
+    for (const proto::HeardItem& item : items) {
+        // The digest that came with it is only a claim.
+        at.digests[item.name()] = crypto::sha256(base::as_bytes(item.SerializeAsString()));
+        std::string why = add_received_item(item, key, &at.wanted);
+        if (!why.empty()) at.unread[item.name()] = std::move(why);
+    }
+    TRY_ASSIGN(const proto::Level level, view.level());
+    fit_to_level(&at.wanted, level.level());
+    TRY_ASSIGN(const auto marks, meta::followed_marks(view));
+    for (const proto::FollowedMark& mark : marks) at.marks[mark.id()] = mark;
+    TRY_ASSIGN(const auto differences, meta::differences_but_of_buckets(view));
+    for (const proto::Difference& one : differences) at.differences[one.subject()] = one;
+    return at;
+}
+
+}  // namespace hamster::sites

@@ -1,0 +1,241 @@
+#include "sites/description_sync.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "meta/schema/site_settings.h"
+#include "meta/view/site_settings.h"
+#include "sites/description_items.h"
+#include "sites/pairing.h"
+
+namespace hamster::sites {
+
+namespace {
+
+constexpr std::size_t kOfferedBytes = 512U << 10U;  // and one item more
+constexpr std::size_t kListedItems = 1000;
+
+Result<proto::DescriptionReply> reply_to_offer(const meta::View& view,
+                                               const proto::DescriptionOffer& offer) {
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    TRY_ASSIGN(const proto::Following head, meta::following(view));
+    TRY_ASSIGN(const proto::Level level, view.level());
+    proto::DescriptionReply reply;
+    reply.set_level(level.level());
+    reply.set_sum(head.sum());
+    reply.set_is_whole(meta::has_whole_description(head, site));
+    reply.set_has_adopted(head.state().pairing() == site.pairing());
+    if (!offer.has_lists_after()) return reply;
+    TRY_ASSIGN(const auto items, meta::received_digests(view, offer.lists_after(), kListedItems));
+    reply.mutable_listed()->Add(items.begin(), items.end());
+    reply.set_has_more(items.size() == kListedItems);
+    return reply;
+}
+
+}  // namespace
+
+void DescriptionSender::erase(const std::string& name) {
+    const auto old = items_.find(name);
+    if (old == items_.end()) return;
+    meta::toggle_digest(&sum_, old->second.heard.digest());
+    items_.erase(old);
+}
+
+void DescriptionSender::put(Item item) {
+    const std::string name = item.heard.name();
+    erase(name);
+    meta::toggle_digest(&sum_, item.heard.digest());
+    items_[name] = std::move(item);
+}
+
+Result<DescriptionSender::Items> DescriptionSender::describe_bucket(const meta::View& view,
+                                                                    const std::string& name) {
+    Description own;
+    TRY_ASSIGN(const auto bucket, view.bucket(name));
+    if (bucket) {
+        TRY_ASSIGN(own.buckets[name], described_bucket(view, *bucket));
+    }
+    Items items = items_beyond_level(own, site_, level_there_);
+    fit_to_level(&own, level_there_);
+    items.merge(items_to_send(std::move(own), site_, key_, context_->keys));
+    items.erase(std::string(kClusterItem));
+    erase(bucket_item_name(name));
+    erase(website_item_name(name));
+    for (const auto& [item_name, whole] : items) {
+        Item item{.heard = {}, .bytes = whole.ByteSizeLong(), .bucket = name};
+        item.heard.set_name(item_name);
+        item.heard.set_digest(whole.digest());
+        put(std::move(item));
+    }
+    return items;
+}
+
+Result<void> DescriptionSender::describe_buckets(const meta::View& view) {
+    // After an error, the next try must not take the changes for known.
+    meta::BucketChanges next = std::exchange(bucket_changes_, {});
+    TRY_ASSIGN(auto names, next.since_last_call(view));
+    if (!names) {
+        names.emplace();
+        for (const auto& [name, item] : items_) names->insert(item.bucket);
+        TRY_ASSIGN(const auto buckets, view.buckets(std::nullopt, "", "", SIZE_MAX));
+        for (const proto::Bucket& bucket : buckets) names->insert(bucket.name());
+        names->erase("");
+    }
+    for (const std::string& name : *names) {
+        TRY(describe_bucket(view, name));
+    }
+    bucket_changes_ = next;
+    return {};
+}
+
+Result<void> DescriptionSender::describe_anew(const meta::View& view) {
+    TRY_ASSIGN(const proto::Following head, meta::following(view));
+    if (revision_ == head.revision()) return {};
+    TRY_ASSIGN(proto::Site site, meta::site_of(view));
+    if (!revision_ || !are_alike(site, site_)) bucket_changes_ = {};
+    revision_.reset();
+    site_ = std::move(site);
+    TRY_ASSIGN(key_, pairing_key(*context_, view));
+    TRY_ASSIGN(Description own, identities_of(view, *context_->secrets));
+    fit_to_level(&own, level_there_);
+    Items identities = items_to_send(std::move(own), site_, key_, context_->keys);
+    std::vector<std::string> gone;
+    for (const auto& [name, item] : items_) {
+        if (item.bucket.empty() && !identities.contains(name)) gone.push_back(name);
+    }
+    for (const std::string& name : gone) erase(name);
+    for (auto& [name, heard] : identities) {
+        const std::size_t bytes = heard.ByteSizeLong();
+        put({std::move(heard), bytes});
+    }
+    TRY(describe_buckets(view));
+    revision_ = head.revision();
+    return {};
+}
+
+std::vector<std::string> DescriptionSender::differing(std::size_t* urgent) const {
+    enum class Turn : std::uint8_t { kRemoval, kIdentity, kBucket, kNewKey };
+    std::vector<std::tuple<Turn, std::size_t, std::string>> all;
+    for (const auto& [name, digest] : there_) {
+        if (!items_.contains(name)) all.emplace_back(Turn::kRemoval, 0, name);
+    }
+    for (const auto& [name, item] : items_) {
+        const std::string* const digest = found_in(there_, name);
+        if (digest != nullptr && *digest == item.heard.digest()) continue;
+        if (!item.bucket.empty()) {
+            // A changed policy does not wait behind megabytes of another bucket's rules.
+            all.emplace_back(Turn::kBucket, item.bytes, name);
+        } else {
+            const bool is_new_key = digest == nullptr && name.starts_with(meta::kKeyItem);
+            all.emplace_back(is_new_key ? Turn::kNewKey : Turn::kIdentity, 0, name);
+        }
+    }
+    std::ranges::sort(all);
+    std::vector<std::string> names;
+    for (auto& [turn, bytes, name] : all) {
+        if (turn <= Turn::kIdentity) ++*urgent;
+        names.push_back(std::move(name));
+    }
+    return names;
+}
+
+Result<proto::HeardChanges> DescriptionSender::next_changes(const meta::View& view) {
+    std::size_t urgent = 0;
+    std::vector<std::string> names = differing(&urgent);
+    // The second site may have refused the last offer for its size, and the urgent part with it.
+    if (!was_answered_ && urgent > 0) names.resize(urgent);
+    proto::HeardChanges changes;
+    std::size_t bytes = 0;
+    for (const std::string& name : names) {
+        if (bytes >= kOfferedBytes ||
+            std::cmp_greater_equal(changes.items_size(), context_->options.page_size)) {
+            break;
+        }
+        proto::HeardItem& next = *changes.add_items();
+        next.set_name(name);
+        const Item* const item = found_in(items_, name);
+        if (item == nullptr) continue;
+        if (item->bucket.empty()) {
+            next = item->heard;
+        } else {
+            // It goes as it is by now, which may be newer than the revision that is being told.
+            TRY_ASSIGN(const Items items, describe_bucket(view, std::string(item->bucket)));
+            if (items.contains(name)) next = items.at(name);
+        }
+        bytes += next.ByteSizeLong();
+    }
+    changes.set_base(sum_there_);
+    changes.set_whole(sum_);
+    changes.set_has_identities(level_there_ >= meta::kComparesInPartsFrom &&
+                               std::cmp_greater_equal(changes.items_size(), urgent));
+    return changes;
+}
+
+Result<proto::DescriptionOffer> DescriptionSender::offer(const meta::View& view) {
+    // A half-sent revision is finished first. Otherwise steady changes would keep the second site
+    // from ever having a complete one.
+    if (!is_half_sent_) {
+        TRY(describe_anew(view));
+    }
+    last_.Clear();
+    if (lists_after_) {
+        last_.set_lists_after(*lists_after_);
+    } else if (!told_revision()) {
+        TRY_ASSIGN(*last_.mutable_changes(), next_changes(view));
+    }
+    is_half_sent_ = false;  // until the reply: it may be one that the second site refuses
+    was_answered_ = false;
+    return last_;
+}
+
+void DescriptionSender::note_there(const proto::HeardItem& item) {
+    meta::toggle_digest(&sum_there_, std::exchange(there_[item.name()], item.digest()));
+    meta::toggle_digest(&sum_there_, item.digest());
+    if (item.digest().empty()) there_.erase(item.name());
+}
+
+void DescriptionSender::take(const proto::DescriptionReply& reply) {
+    for (const proto::HeardItem& item : last_.changes().items()) note_there(item);
+    for (const proto::HeardItem& item : reply.listed()) note_there(item);
+    is_whole_there_ = reply.is_whole();
+    lists_after_.reset();
+    const bool can_be_true = there_.size() <= meta::kMaxReceivedItemBytes / meta::kItemDigestBytes;
+    if (reply.has_more() && !reply.listed().empty() && can_be_true) {
+        lists_after_ = reply.listed().rbegin()->name();
+    } else if (reply.sum() != sum_there_ || !can_be_true) {
+        there_.clear();
+        sum_there_.clear();
+        lists_after_ = "";
+    }
+    const std::uint32_t level = std::clamp(reply.level(), meta::kHasSitesFrom, meta::kLevel);
+    if (std::exchange(level_there_, level) != level) revision_.reset();
+    was_answered_ = true;
+    // The second site acts on the identities alone, but not before its first whole description.
+    const bool is_followed = last_.changes().has_identities() && reply.has_adopted();
+    is_half_sent_ =
+        revision_ && last_.has_changes() && !lists_after_ && !told_revision() && !is_followed;
+}
+
+std::optional<std::uint64_t> DescriptionSender::told_revision() const {
+    return !lists_after_ && is_whole_there_ && sum_there_ == sum_ ? revision_ : std::nullopt;
+}
+
+runtime::Task<Result<proto::DescriptionReply>> receive_description(meta::Group* metadata,
+                                                                   proto::DescriptionOffer offer) {
+    if (offer.has_changes()) {
+        proto::Command command;
+        command.mutable_hear_description()->mutable_changes()->Swap(offer.mutable_changes());
+        CO_TRY_ASSIGN(const proto::Answer answer, co_await metadata->propose(std::move(command)));
+        // After SETTING_CHANGED, the sum tells the first site that it must ask what is here.
+        if (answer.status() != proto::Answer::OK &&
+            answer.status() != proto::Answer::SETTING_CHANGED) {
+            co_return fail(Code::kInvalid, answer.detail());
+        }
+    }
+    const auto view = co_await metadata->view();
+    CO_TRY(view);
+    co_return reply_to_offer(*view, offer);
+}
+
+}  // namespace hamster::sites

@@ -1,0 +1,79 @@
+// Transfers the configuration (description.h) of the first site of a pairing to the second site,
+// which stores it. The sites compare digests, so only changed items are sent, and identities go
+// before buckets. This file has both the sending and the receiving side. Applying the stored
+// configuration is a separate job of the second site (settings_sync_job.h). Any message may be
+// repeated or lost, and may reach any node.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "meta/schema/level.h"
+#include "meta/view/site_settings.h"
+#include "proto/description.pb.h"
+#include "transfer/context.h"
+
+namespace hamster::sites {
+
+// At the first site: one for each pairing, kept between the exchanges. One thread at a time.
+class DescriptionSender {
+  public:
+    explicit DescriptionSender(const transfer::Context* context) : context_(context) {}
+
+    // Returns what to send next. After a change it reads all identities and the changed buckets, so
+    // do not call it on an event loop.
+    Result<proto::DescriptionOffer> offer(const meta::View& view);
+    // Processes the reply to the last offer.
+    void take(const proto::DescriptionReply& reply);
+
+    // Returns the revision (Following.revision) whose configuration the second site has, according
+    // to its last reply. Returns nullopt if there is more to send.
+    [[nodiscard]] std::optional<std::uint64_t> told_revision() const;
+
+  private:
+    struct Item {
+        proto::HeardItem heard;  // of a bucket only the name and the digest
+        std::size_t bytes = 0;
+        std::string bucket = {};  // that it is about, if any
+    };
+    using Items = std::map<std::string, proto::HeardItem>;
+
+    Result<void> describe_anew(const meta::View& view);
+    Result<void> describe_buckets(const meta::View& view);
+    // Reads the bucket again, and returns its items.
+    Result<Items> describe_bucket(const meta::View& view, const std::string& name);
+    void put(Item item);
+    void erase(const std::string& name);
+    // The names of all items that differ, in the order in which they are sent. The first `*urgent`
+    // are those that can take access away, apart from the settings of buckets.
+    [[nodiscard]] std::vector<std::string> differing(std::size_t* urgent) const;
+    Result<proto::HeardChanges> next_changes(const meta::View& view);
+    void note_there(const proto::HeardItem& item);
+
+    const transfer::Context* context_;
+
+    std::uint32_t level_there_ = meta::kLevel;  // no item is sent before a reply has told it
+    std::optional<std::uint64_t> revision_;
+    proto::Site site_;  // these two: for which the items were made
+    crypto::Key256 key_;
+    meta::BucketChanges bucket_changes_;
+    std::map<std::string, Item> items_;         // of that revision, by name
+    std::string sum_;                           // of them
+    std::map<std::string, std::string> there_;  // digests by name
+    std::string sum_there_;                     // of them
+    bool is_whole_there_ = false;
+    bool is_half_sent_ = false;
+    bool was_answered_ = true;                     // the last offer
+    std::optional<std::string> lists_after_ = "";  // while `there_` is not complete
+    proto::DescriptionOffer last_;
+};
+
+// Stores the offered changes at the second site, and returns the reply. Runs on any event loop.
+// Fails with kInvalid if the offer is malformed or too large.
+runtime::Task<Result<proto::DescriptionReply>> receive_description(meta::Group* metadata,
+                                                                   proto::DescriptionOffer offer);
+
+}  // namespace hamster::sites

@@ -1,0 +1,24 @@
+// Renders parts of a cluster's configuration (description.h) as text. An operator reads it to
+// compare the current value with a proposed one, for example before consenting to a change at a
+// second site. No text contains a secret. No I/O.
+#pragma once
+
+#include <string>
+
+#include "sites/description.h"
+
+namespace hamster::sites {
+
+// user, group, role, policy or provider.
+std::string kind_word(const proto::Entity& entity);
+
+// Empty for none.
+std::string setting_text(const proto::BucketSetting& setting);
+std::string quota_text(const proto::Quota& quota);
+// Renders an IAM entity or an access key; empty for null. `all` supplies the names of its groups or
+// of its user.
+std::string identity_text(const proto::Described* item, const Description& all);
+// Of a user or group.
+std::string name_by_id(const std::string& id, const Description& all);
+
+}  // namespace hamster::sites

@@ -1,0 +1,203 @@
+#include "sites/site_client.h"
+
+#include <chrono>
+#include <utility>
+
+#include "base/reached.h"
+#include "meta/schema/level.h"
+#include "meta/view/links.h"
+#include "sites/alterations.h"
+#include "sites/pairing.h"
+#include "sites/site_fencing_token.h"
+
+namespace hamster::sites {
+
+using runtime::Task;
+
+namespace {
+
+Task<Result<void>> forget_site_comparisons(meta::Group* metadata) {
+    CO_TRY_ASSIGN(const auto links, meta::all_links(metadata->here()));
+    for (const proto::Link& link : links) {
+        if (link.pairing() == 0 || link.verified_ms() == 0) continue;
+        proto::Command command;
+        command.mutable_note_comparison()->set_link(link.number());
+        CO_TRY(co_await metadata->propose(
+            std::move(command)));  // it is refused only if the link has gone
+    }
+    co_return Result<void>{};
+}
+
+bool may_serve_others(const meta::View& view, const proto::Link& link) {
+    return link.differences() > 0 || meta::is_in_doubt(view, link) || may_be_shadowed(view, link);
+}
+
+}  // namespace
+
+SiteClient::SiteClient(const transfer::Context* context, std::string pairing,
+                       SiteConnection connection)
+    : context_(context),
+      pairing_(std::move(pairing)),
+      connection_(std::move(connection)),
+      description_sender_(context) {}
+
+Task<Result<SiteClient::Again>> SiteClient::exchange_once() {
+    CO_TRY_ASSIGN(PairingStatus here, co_await read_pairing_status(context_));
+    if (!meta::is_first_site(here.site) || here.site.pairing() != pairing_) co_return Again::kLater;
+    proto::SiteMessage message;
+    if (!challenge_.empty() && !here.site.peer().empty()) {
+        CO_TRY_ASSIGN(message, co_await compose(here.report));
+    }
+    challenge_.clear();  // after a failure it only asks
+    if (message.has_report()) {
+        CO_TRY_ASSIGN(*message.mutable_baton(), shown_site_fencing_token(*context_, here.site));
+    }
+    CO_TRY_ASSIGN(auto answer, co_await connection_.exchange(here.site.peer(), std::move(message),
+                                                             runtime::Time::never()));
+    auto again = co_await handle_response(std::move(here), std::move(answer));
+    co_return again;
+}
+
+Task<Result<proto::SiteMessage>> SiteClient::compose(proto::SiteReport report) {
+    const meta::View view = context_->metadata->here();
+    auto work = [this, &view] { return description_sender_.offer(view); };
+    CO_TRY_ASSIGN(const auto offer, co_await runtime::run_blocking(&context_->world->pool, work,
+                                                                   runtime::WorkKind::kComputes));
+    report.clear_second();
+    report.clear_told_role();
+    report.clear_is_ended();
+    report.clear_heard_turn();
+    report.set_answers(asked_);
+    proto::SiteMessage message;
+    message.set_challenge(challenge_);
+    *message.mutable_report() = std::move(report);
+    message.set_description(offer.SerializeAsString());
+    co_return message;
+}
+
+Task<Result<SiteClient::Again>> SiteClient::handle_response(PairingStatus here,
+                                                            proto::SiteAnswer answer) {
+    const proto::SiteAnswer::Result result = answer.result();
+    if (result == proto::SiteAnswer::PROMOTED || result == proto::SiteAnswer::ENDED) {
+        auto again = co_await handle_pairing_end(std::move(here), std::move(answer));
+        co_return again;
+    }
+    if (take_turn(answer, &here.report)) {
+        CO_TRY(co_await note(&here));
+        co_return Again::kNow;
+    }
+    CO_TRY(
+        co_await advance_site_fencing_token(context_, &connection_, here.site, answer.has_baton()));
+    challenge_ = answer.challenge();
+    const bool is_asked = std::exchange(asked_, answer.asked()) != answer.asked();
+    if (here.site.peer().empty()) {
+        proto::Command meet = site_step(here.site, proto::ChangeSite::MEET);
+        meet.mutable_change_site()->set_peer(answer.from());
+        auto again = co_await change(std::move(meet));
+        co_return again;
+    }
+    if (result != proto::SiteAnswer::TAKEN) co_return Again::kSoon;
+    auto again = co_await handle_accepted(std::move(here), std::move(answer));
+    if (again && is_asked) co_return Again::kNow;
+    co_return again;
+}
+
+Task<Result<SiteClient::Again>> SiteClient::handle_pairing_end(PairingStatus here,
+                                                               proto::SiteAnswer answer) {
+    // A promoted cluster that has never received anything from this one does not replace it.
+    const bool has_met = !here.site.peer().empty() || answer.from() == here.site.last_peer();
+    if (answer.result() == proto::SiteAnswer::PROMOTED && has_met) {
+        proto::Command yield = site_step(here.site, proto::ChangeSite::YIELD);
+        yield.mutable_change_site()->set_generation(answer.generation());
+        auto again = co_await change(std::move(yield));
+        co_return again;
+    }
+    here.report.set_is_ended(true);
+    CO_TRY(co_await note(&here));
+    co_return Again::kLater;
+}
+
+Task<Result<SiteClient::Again>> SiteClient::handle_accepted(PairingStatus here,
+                                                            proto::SiteAnswer answer) {
+    proto::DescriptionReply reply;
+    if (!reply.ParseFromString(answer.description())) {
+        co_return fail(Code::kCorrupt, "the answer of the second site is malformed");
+    }
+    description_sender_.take(reply);
+    proto::SiteReport& report = here.report;
+    const std::uint64_t told = description_sender_.told_revision().value_or(0);
+    const bool has_more = told == 0 || told != report.told_revision();
+    report.set_told_revision(told);
+    report.set_told_sum(reply.sum());
+    report.set_told_role(here.site.role());
+    report.clear_is_ended();
+    if (take_remainder(answer.remainder(), &report)) {
+        CO_TRY(co_await forget_site_comparisons(context_->metadata));
+    }
+    // This site's backlog was read before the message was sent, and the second site's state after
+    // it arrived, so no change can be missed between the two.
+    const bool is_complete = has_all_arrived(report);
+    if (here.site.role() == proto::Site::HANDING_OVER && report.first().doubted_buckets() > 0) {
+        base::reached("transfer.hand-over-needs-comparison");
+    }
+    CO_TRY(co_await doubt_altered_links(context_, &report));
+    CO_TRY(co_await begin_sweeps(&report));
+    CO_TRY(co_await note(&here));
+    const bool takes_back = here.site.role() == proto::Site::TAKING_BACK;
+    if (takes_back || (here.site.role() == proto::Site::HANDING_OVER && is_complete)) {
+        proto::Command end = site_step(here.site, takes_back ? proto::ChangeSite::END_TAKE_BACK
+                                                             : proto::ChangeSite::END_HAND_OVER);
+        end.mutable_change_site()->set_changed(told);
+        auto again = co_await change(std::move(end));
+        co_return again;
+    }
+    if (has_more) co_return Again::kNow;
+    co_return has_applied_description(report) ? Again::kLater : Again::kSoon;
+}
+
+// Starts a full scan of the replicated buckets after a recovery, which a link would notice only at
+// its next check of the remote. After an upgrade, a scan also tells the second site which versions
+// became current while it could not replicate that.
+Task<Result<void>> SiteClient::begin_sweeps(proto::SiteReport* report) {
+    const bool has_recovered = report->swept_after() != recoveries_of(*report);
+    const bool follows =
+        report->second().follows_current() && can_follow_current(context_->metadata->here());
+    if (!has_recovered && follows == report->follows_current()) co_return Result<void>{};
+    CO_TRY_ASSIGN(const auto links, meta::all_links(context_->metadata->here()));
+    for (const proto::Link& link : links) {
+        if (link.remote() != meta::kSiteRemote) continue;
+        if (!has_recovered && !may_serve_others(context_->metadata->here(), link)) continue;
+        proto::Command command;
+        command.mutable_sweep_link()->set_link(link.number());
+        command.mutable_sweep_link()->set_begins(proto::Link::ALL);
+        CO_TRY(co_await context_->metadata->propose(
+            std::move(command)));  // it is refused only if the link has gone
+    }
+    report->set_swept_after(recoveries_of(*report));
+    report->set_follows_current(follows);
+    co_return Result<void>{};
+}
+
+Task<Result<void>> SiteClient::note(const PairingStatus* here) {
+    proto::SiteReport heard = here->report;
+    heard.clear_first();
+    const std::string report = heard.SerializeAsString();
+    if (!should_store_report(*context_, here->news, report)) co_return Result<void>{};
+    proto::Command command = site_note(here->site, here->news);
+    command.mutable_note_site()->set_report(report);
+    add_lag(context_->metadata->here(), here->report, command.mutable_note_site());
+    CO_TRY_ASSIGN(const proto::Level level, context_->metadata->here().level());
+    if (level.level() >= meta::kOutlastsPromotionFrom && has_applied_description(here->report) &&
+        heard.second().waiting() == 0 && heard.second().conflicts() == 0) {
+        command.mutable_note_site()->set_followed(heard.told_revision());
+    }
+    CO_TRY(co_await commit_for_site(context_->metadata, std::move(command)));
+    co_return Result<void>{};
+}
+
+Task<Result<SiteClient::Again>> SiteClient::change(proto::Command command) {
+    CO_TRY(co_await commit_for_site(context_->metadata, std::move(command)));
+    co_return Again::kNow;
+}
+
+}  // namespace hamster::sites

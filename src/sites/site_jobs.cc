@@ -1,0 +1,138 @@
+#include "sites/site_jobs.h"
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "jobs/egress_gate.h"
+#include "meta/schema/replication.h"
+#include "meta/view/links.h"
+#include "meta/view/site_links.h"
+#include "sites/pairing.h"
+#include "sites/site_client.h"
+
+namespace hamster::sites {
+
+using runtime::Task;
+
+namespace {
+
+// Its steps only start the talk. So a stop, or another address, does not wait for an answer.
+class SiteJob {
+  public:
+    explicit SiteJob(const transfer::Context* context) : context_(context) {}
+
+    jobs::Step step(jobs::Job* job) {
+        CO_TRY_ASSIGN(const proto::Site site, meta::site_of(context_->metadata->here()));
+        if (!meta::is_first_site(site)) {
+            co_await resign();
+            co_return jobs::Next::idle();
+        }
+        if (jobs::is_egress_closed(context_->egress_gate)) co_return jobs::waits_for_egress_gate();
+        CO_TRY_ASSIGN(const proto::Remote remote, second_site_remote(context_->metadata->here()));
+        std::string made_for = site.pairing() + remote.SerializeAsString();
+        if (talk_ == nullptr || talk_->made_for != made_for) {
+            co_await resign();
+            CO_TRY_ASSIGN(SiteConnection connection, SiteConnection::to(context_, remote));
+            talk_ = std::make_unique<Talk>(
+                SiteClient(context_, site.pairing(), std::move(connection)), std::move(made_for));
+            due_at_ = context_->now();
+        }
+        if (talk_->gate.count() == 0 && context_->now() >= due_at_) {
+            runtime::spawn(context_->world->executor, talk_->gate, "site", talk(job, site));
+        }
+        co_return error_.empty() ? jobs::Next::idle() : jobs::Next::busy();
+    }
+
+    Task<void> resign() {
+        if (talk_ == nullptr) co_return;
+        talk_->client.abort();
+        co_await talk_->gate.close();
+        talk_.reset();
+        error_.clear();
+    }
+
+  private:
+    struct Talk {
+        SiteClient client;
+        std::string made_for;
+        runtime::Gate gate = {};
+    };
+
+    Task<void> talk(jobs::Job* job, proto::Site site) {
+        using Again = SiteClient::Again;
+        constexpr int kMostInARow = 16;  // whatever the other site answers, there is a rest
+        Result<Again> again = Again::kNow;
+        for (int i = 0; i < kMostInARow && again == Again::kNow && talk_->gate.is_open(); ++i) {
+            again = co_await talk_->client.exchange_once();
+        }
+        if (!job->goes_on() || !talk_->gate.is_open()) co_return;
+        const std::chrono::milliseconds every(context_->options.site_every_ms);
+        if (again || again.error().code == Code::kConflict) {
+            if (again == Again::kLater) due_at_ = context_->now() + every;
+            error_.clear();
+            co_return job->advance();
+        }
+        due_at_ = context_->now() + 2 * every;
+        error_ = again.error().context.substr(0, meta::kMaxFailureBytes);
+        job->note_error(error_);
+        co_await note_error(std::move(site));
+    }
+
+    // If that fails, the next failure tries again.
+    Task<void> note_error(proto::Site site) {
+        const auto news = meta::site_news_of(context_->metadata->here());
+        if (!news || news->error() == error_) co_return;
+        proto::Command command = site_note(site, *news);
+        command.mutable_note_site()->set_error(error_);
+        (void)co_await context_->metadata->propose(std::move(command));
+    }
+
+    const transfer::Context* context_;
+    std::unique_ptr<Talk> talk_;
+    runtime::Time due_at_ = {};
+    std::string error_;  // of the last talk
+};
+
+jobs::Step keep_site_up(const transfer::Context* context, jobs::Job* job) {
+    const meta::View view = context->metadata->here();
+    CO_TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (site.revision() == 0) co_return jobs::Next::idle();  // it was never paired
+    auto work = [&view] { return meta::plan_site_maintenance(view); };
+    CO_TRY_ASSIGN(
+        const auto commands,
+        co_await runtime::run_blocking(&context->world->pool, work, runtime::WorkKind::kComputes));
+    Result<jobs::Next> next = commands.empty() ? jobs::Next::idle() : jobs::Next::more();
+    for (const proto::Command& command : commands) {
+        if (!job->goes_on()) break;
+        const auto done = co_await commit_for_site(context->metadata, command);
+        if (!done) next = std::unexpected(done.error());  // one bucket does not hold up the others
+    }
+    co_return next;
+}
+
+}  // namespace
+
+jobs::Spec site_spec(const transfer::Context* context) {
+    const auto work = std::make_shared<SiteJob>(context);
+    return {.name = "site",
+            .who = jobs::RunsOn::kLeader,
+            .is_chore = true,
+            .has_own_alarm = true,
+            .every = std::chrono::milliseconds(context->options.look_every_ms),
+            .loop = context->world,
+            .step = [work](jobs::Job* job) { return work->step(job); },
+            .resign = [work] { return work->resign(); }};
+}
+
+jobs::Spec site_upkeep_spec(const transfer::Context* context) {
+    return {.name = "site-upkeep",
+            .who = jobs::RunsOn::kLeader,
+            .is_chore = true,
+            .every = std::chrono::milliseconds(context->options.site_every_ms),
+            .loop = context->world,
+            .step = [context](jobs::Job* job) { return keep_site_up(context, job); }};
+}
+
+}  // namespace hamster::sites

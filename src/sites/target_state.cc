@@ -1,0 +1,143 @@
+#include "sites/target_state.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "base/encoding.h"
+#include "crypto/digest.h"
+#include "meta/schema/site_settings.h"
+#include "sites/description_text.h"
+
+namespace hamster::sites {
+
+namespace {
+
+std::string cut_for_difference(std::string_view text, std::size_t most_bytes) {
+    std::string out = base::as_valid_utf8(text.substr(0, most_bytes));
+    if (text.size() <= most_bytes) return out;
+    return fmt::format("{} ... and {} MORE BYTES that are not shown", out,
+                       text.size() - most_bytes);
+}
+
+}  // namespace
+
+DifferenceSubject subject_of(const proto::Described& entity_or_key) {
+    const proto::Described& item = entity_or_key;
+    if (item.has_key()) return {item_name(item), "key", item.key().access_key_id()};
+    return {item_name(item), kind_word(entity_in(item)), entity_in(item).name()};
+}
+
+TargetState::TargetState(const SyncInputs* situation)
+    : at(*situation), description(at.here), marks(at.marks), state(at.head.state()) {
+    std::set<std::string> buckets;
+    for (const auto& [name, id] : at.here.bucket_ids) buckets.insert(id);
+    std::erase_if(marks, [&](const auto& one) {
+        return !at.here.entities.contains(one.first) && !buckets.contains(one.first);
+    });
+    for (const auto& [subject, one] : at.differences) {
+        if (at.deferred_buckets.contains(std::string(meta::bucket_in_subject(subject))))
+            differences[subject] = one;
+    }
+    for (const auto& [name, why] : at.unread) conflict({name, "item", name}, why);
+    if (adopts()) adopt_shared(this);
+    find_own_changes(this);
+    follow_cluster(this);
+    follow_entities(this);
+    follow_buckets(this);
+    follow_removals(this);
+    follow_keys(this);
+    disable_excess_rights(this);
+}
+
+const proto::Difference& TargetState::add(proto::Difference::Sort sort,
+                                          const DifferenceSubject& matter, std::string_view why,
+                                          const Proposal& proposal) {
+    constexpr std::size_t kDigestBytes = 16;
+    constexpr std::size_t kMaxLineBytes = 1024;
+    constexpr std::size_t kMaxTextBytes = 256U << 10U;  // 1,000 lifecycle rules
+    const std::string subject = matter.subject();
+    proto::Difference one;
+    one.set_subject(subject);
+    one.set_sort(sort);
+    one.set_kind(matter.kind);
+    one.set_name(cut_for_difference(matter.name, kMaxLineBytes));
+    one.set_what(matter.what);
+    one.set_why(cut_for_difference(why, kMaxLineBytes));
+    one.set_now(cut_for_difference(proposal.now, kMaxTextBytes));
+    one.set_proposed(cut_for_difference(proposal.proposed, kMaxTextBytes));
+    const std::string all = at.site.pairing() + crypto::sha256(base::as_bytes(proposal.exact)) +
+                            one.SerializeAsString();
+    one.set_digest(crypto::sha256(base::as_bytes(all)).substr(0, kDigestBytes));
+    const proto::Difference* const old = found_in(at.differences, subject);
+    return differences[subject] = old != nullptr && old->digest() == one.digest() ? *old : one;
+}
+
+bool TargetState::has_consent(const DifferenceSubject& matter, std::string_view why,
+                              const Proposal& proposal) {
+    return add(proto::Difference::WAITS, matter, why, proposal).decision() ==
+           proto::Difference::ACCEPTED;
+}
+
+void TargetState::conflict(const DifferenceSubject& matter, std::string_view why,
+                           const Proposal& proposal) {
+    add(proto::Difference::CONFLICT, matter, why, proposal);
+}
+
+void TargetState::note(const DifferenceSubject& matter, std::string_view why) {
+    add(proto::Difference::NOTE, matter, why, {});
+}
+
+proto::FollowedMark& TargetState::mark(const std::string& id, bool is_kept) {
+    const auto [place, is_new] = marks.try_emplace(id);
+    proto::FollowedMark& one = place->second;
+    if (is_new || at.head.was_first()) one.set_recovered_ms(at.wanted.cluster.recovered_ms());
+    one.set_id(id);
+    one.set_pairing(at.site.pairing());
+    one.set_is_kept(is_kept);
+    return one;
+}
+
+bool TargetState::follows(const std::string& id) const {
+    const proto::FollowedMark* const one = found_in(marks, id);
+    return one != nullptr && meta::follows_by(*one, at.site);
+}
+
+bool TargetState::keeps(const std::string& id) const {
+    const proto::FollowedMark* const one = found_in(marks, id);
+    return one != nullptr && one->pairing() == at.site.pairing() && one->is_kept();
+}
+
+OwnPrincipals TargetState::own_principals() const {
+    OwnPrincipals own;
+    for (const auto& [id, item] : at.here.entities) {
+        if (!follows(id) && !(keeps(id) && at.wanted.entities.contains(id)))
+            own.add(entity_in(item));
+    }
+    return own;
+}
+
+bool TargetState::doubts(const std::string& id) const {
+    const proto::FollowedMark* const one = found_in(marks, id);
+    return one != nullptr && one->recovered_ms() != at.wanted.cluster.recovered_ms();
+}
+
+bool TargetState::may_be_revoked(std::uint64_t created_ms) const {
+    const std::uint64_t recovered_ms = at.wanted.cluster.recovered_ms();
+    return recovered_ms != state.recovered_ms() && created_ms <= recovered_ms;
+}
+
+bool TargetState::may_switch_on(const proto::Described& here) {
+    const DifferenceSubject matter = subject_of(here).part("status");
+    const bool asks = at.head.was_first() || at.differences.contains(matter.subject());
+    return !asks || has_consent(matter,
+                                "It was switched off while this site was the first. The other "
+                                "site may never have heard of that.",
+                                {"off", "on"});
+}
+
+void TargetState::end_doubt(const std::string& id) {
+    if (!adopts()) marks.at(id).set_recovered_ms(at.wanted.cluster.recovered_ms());
+}
+
+}  // namespace hamster::sites

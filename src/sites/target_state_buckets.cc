@@ -1,0 +1,253 @@
+// The rules for buckets (see target_state.h). A bucket accepts replicas only while nobody has wider
+// access to it than at the first site.
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "access/policy.h"
+#include "meta/feed/values.h"
+#include "meta/schema/cluster_settings.h"
+#include "meta/schema/object_lock.h"
+#include "meta/schema/retention_limit.h"
+#include "sites/description_check.h"
+#include "sites/description_text.h"
+#include "sites/harmless.h"
+#include "sites/target_state.h"
+
+namespace hamster::sites {
+
+namespace bucket_rules {
+namespace {
+
+using proto::BucketSetting;
+using proto::DescribedBucket;
+
+// A longer default retention needs consent: after a promotion it would lock all new versions for
+// good.
+constexpr std::uint64_t kUsualRetentionDays = 3660;
+
+std::uint64_t days_of(const proto::ObjectLock& lock) {
+    return lock.days() + std::uint64_t{lock.years()} * 365;
+}
+
+std::string_view harm_of(SettingKind kind) {
+    switch (kind) {
+        case BucketSetting::kLifecycle:
+            return "These rules would expire objects or delete versions at this site.";
+        case BucketSetting::kEncryption:
+            return "New objects would be encrypted less, or under another key.";
+        case BucketSetting::kAuditReads:
+            return "Reads would not be recorded any more.";
+        case BucketSetting::kCompression:
+            return kCompressionLeaksLengths;
+        case BucketSetting::kPolicy:
+            return "It would open the copy to the public, or to a user of this site's own.";
+        default:
+            return "It could open the copy to the public.";
+    }
+}
+
+// Of a bucket that is the same one at both sites.
+class Follower {
+  public:
+    Follower(TargetState* target, const DescribedBucket* wanted, const OwnPrincipals* own)
+        : target_(target),
+          wanted_(*wanted),
+          id_(target->description.bucket_ids.at(wanted->name())),
+          next_(target->description.buckets.at(wanted->name())),
+          matter_(subject_of_bucket(wanted->name())),
+          caution_{target->doubts(id_) || target->has_own_change(matter_), own} {}
+
+    // False: it must take no replicas.
+    bool follow() {
+        follow_owner();
+        next_.set_versioning(proto::VERSIONING_ENABLED);
+        if (wanted_.versioning() != proto::VERSIONING_ENABLED) {
+            target_->note(
+                matter_.part("versioning"),
+                "Versioning is off at the first site. It stays on here, so that no version "
+                "is overwritten.");
+        }
+        follow_lock();
+        next_.set_lifecycle_rests(wanted_.lifecycle_rests());
+        *next_.mutable_quota() = wanted_.quota();
+        for (const SettingKind kind : setting_kinds()) follow_setting(kind);
+        if (!is_in_doubt_) {
+            target_->end_doubt(id_);
+            target_->end_own_change(matter_);
+        }
+        return is_safe_;
+    }
+
+  private:
+    void follow_owner() {
+        const std::string& owner = wanted_.owner();
+        const proto::Described* const user = found_in(target_->description.entities, owner);
+        const bool is_here = user != nullptr && entity_in(*user).kind() == proto::Entity::USER &&
+                             (target_->follows(owner) || target_->keeps(owner));
+        next_.set_owner(is_here ? owner : std::string(base::UserId{}.view()));
+        if (next_.owner() == owner) return;
+        target_->conflict(matter_.part("owner"),
+                          fmt::format("It belongs to root here until the user {} has followed.",
+                                      name_by_id(owner, target_->at.wanted)));
+    }
+
+    void follow_lock() {
+        if (!wanted_.has_lock() && !next_.has_lock()) return;
+        const DifferenceSubject matter = matter_.part("object-lock");
+        const proto::ObjectLock& lock = wanted_.lock();
+        proto::ObjectLock& now = *next_.mutable_lock();
+        if (!wanted_.has_lock())
+            target_->note(matter, "It has object lock only here. That is for good.");
+        if (are_alike(now, lock)) return;
+        const Proposal proposal{meta::text_of(now), meta::text_of(lock)};
+        if (const auto too_long = meta::why_too_long(target_->description.cluster.settings(), lock,
+                                                     target_->at.around.now_ms)) {
+            return target_->conflict(matter, *too_long, proposal);
+        }
+        std::string_view harm;
+        if (days_of(lock) > kUsualRetentionDays) {
+            harm = "New versions would be locked for more than 10 years.";
+        }
+        if (days_of(lock) < days_of(now) || lock.mode() < now.mode()) {
+            harm = "New versions would be locked for a shorter time, or less strictly.";
+        }
+        if (harm.empty() || target_->has_consent(matter, harm, proposal)) now = lock;
+    }
+
+    [[nodiscard]] BucketSetting wanted_setting(SettingKind kind) const {
+        BucketSetting setting = setting_in(wanted_, kind);
+        if (setting.has_lifecycle()) {
+            setting.mutable_lifecycle()->set_day_ms(target_->at.around.lifecycle_day_ms);
+        }
+        // What the first site blocks for all buckets is blocked for each of them here.
+        if (setting.has_public_access() &&
+            target_->at.wanted.cluster.settings().blocks_public_access()) {
+            setting.Clear();
+        }
+        return setting;
+    }
+
+    void follow_setting(SettingKind kind) {
+        const DifferenceSubject matter =
+            matter_.part(meta::name_of_setting(static_cast<std::uint32_t>(kind)));
+        const BucketSetting wanted = wanted_setting(kind);
+        if (names_others(kind)) {
+            if (is_set(wanted)) {
+                target_->note(matter,
+                              "This setting does not follow. Set it again after a promotion.");
+            }
+            return;
+        }
+        if (are_alike(setting_in(next_, kind), wanted)) return;
+        BucketSetting part = setting_without_consent(next_, kind, wanted, caution_);
+        if (!are_alike(part, wanted)) {
+            // What waits anyway, such as a refused lifecycle rule, keeps no doubt alive.
+            const ConsentContext usual{false, caution_.own};
+            const bool is_by_doubt =
+                !are_alike(part, setting_without_consent(next_, kind, wanted, usual));
+            is_in_doubt_ = is_in_doubt_ || is_by_doubt;
+            const std::string_view doubt =
+                target_->doubts(id_) ? kFirstSiteRolledBack : kUndoesOwnChange;
+            if (target_->has_consent(
+                    matter, is_by_doubt ? doubt : harm_of(kind),
+                    {setting_text(part), setting_text(wanted), wanted.SerializeAsString()})) {
+                part = wanted;
+            }
+        }
+        // Together with the statements that stay, a policy can be too long.
+        if (part.has_policy() &&
+            !access::parse_policy(part.policy().document(), access::PolicyKind::kBucket)) {
+            is_safe_ = false;
+            return;
+        }
+        set_setting(&next_, kind, std::move(part));
+    }
+
+    TargetState* target_;
+    const DescribedBucket& wanted_;
+    const std::string& id_;
+    DescribedBucket& next_;
+    DifferenceSubject matter_;
+    ConsentContext caution_;
+    bool is_in_doubt_ = false;
+    bool is_safe_ = true;
+};
+
+// As a client would get it here.
+void begin_bucket(TargetState* target, const std::string& name) {
+    target->description.bucket_ids[name] = target->at.around.new_bucket_id();
+    DescribedBucket& bucket = target->description.buckets[name];
+    bucket.set_name(name);
+    bucket.set_region(target->at.around.region);
+    for (auto& first : meta::settings_of_new_bucket(target->description.cluster.settings())) {
+        *bucket.add_settings() = std::move(first);
+    }
+}
+
+bool may_join(TargetState* target, const DescribedBucket& here, const DescribedBucket& wanted) {
+    const std::string& id = target->at.here.bucket_ids.at(here.name());
+    if ((target->follows(id) || target->keeps(id)) && here.origin() == wanted.origin()) return true;
+    const std::string why = fmt::format(
+        "{} With consent, the versions here stay, and the bucket gets the owner, the settings and "
+        "the versions of the first site. Until then it takes no replicas.",
+        target->follows(id)
+            ? "The first site has deleted this bucket, and made another of its name."
+            : "This site has another bucket of this name.");
+    return target->has_consent(subject_of_bucket(here.name()), why,
+                               {"owner: " + name_by_id(here.owner(), target->at.here),
+                                "owner: " + name_by_id(wanted.owner(), target->at.wanted),
+                                id + wanted.origin() + wanted.owner()});
+}
+
+// False: it takes no replicas.
+bool follow(TargetState* target, const DescribedBucket& wanted, const OwnPrincipals& own) {
+    const std::string& name = wanted.name();
+    const DescribedBucket* const here = found_in(target->at.here.buckets, name);
+    if (const std::string flaw = validation_error_of(wanted); !flaw.empty()) {
+        target->conflict(subject_of_bucket(name), flaw);
+        return false;
+    }
+    const bool is_known = here != nullptr && here->origin() == wanted.origin();
+    if (wanted.is_left_out() || (wanted.versioning() != proto::VERSIONING_ENABLED && !is_known)) {
+        target->note(subject_of_bucket(name), wanted.is_left_out()
+                                                  ? "The first site leaves it out."
+                                                  : "It follows when it gets versioning.");
+        return false;
+    }
+    if (here == nullptr) {
+        begin_bucket(target, name);
+    } else if (!may_join(target, *here, wanted)) {
+        return false;
+    }
+    target->mark(target->description.bucket_ids.at(name), false).set_origin(wanted.origin());
+    return Follower(target, &wanted, &own).follow();
+}
+
+}  // namespace
+}  // namespace bucket_rules
+
+void follow_buckets(TargetState* target) {
+    using proto::BucketSetting;
+    const OwnPrincipals own = target->own_principals();
+    for (auto& [name, bucket] : target->description.buckets) {
+        if (target->at.deferred_buckets.contains(name)) continue;
+        const std::string& id = target->description.bucket_ids.at(name);
+        if (target->follows(id)) set_setting(&bucket, BucketSetting::kReplicas, {});
+        if ((target->follows(id) || target->keeps(id)) &&
+            !target->at.wanted.buckets.contains(name)) {
+            target->note(subject_of_bucket(name),
+                         "The first site does not have it. It stays here.");
+        }
+    }
+    BucketSetting replicas;
+    replicas.mutable_replicas()->set_user_id(target->at.site.pairing());
+    for (const auto& [name, wanted] : target->at.wanted.buckets) {
+        if (target->at.deferred_buckets.contains(name) ||
+            !bucket_rules::follow(target, wanted, own))
+            continue;
+        set_setting(&target->description.buckets.at(name), BucketSetting::kReplicas, replicas);
+    }
+}
+
+}  // namespace hamster::sites

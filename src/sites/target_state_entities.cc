@@ -1,0 +1,280 @@
+// The rules for the users, groups, roles, policies and providers that the first site has.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/ascii_case.h"
+#include "meta/schema/site.h"
+#include "s3/auth/built_in_policies.h"
+#include "s3/auth/principals.h"
+#include "sites/description_check.h"
+#include "sites/description_text.h"
+#include "sites/harmless.h"
+#include "sites/target_state.h"
+
+namespace hamster::sites {
+
+namespace entity_rules {
+namespace {
+
+using proto::Described;
+using proto::Entity;
+
+Entity& entity_of(Described& item) { return *item.mutable_entity()->mutable_entity(); }
+
+// Policies come before the groups that have them, and groups before users.
+int turn_of(const Described* item) {
+    const Entity::Kind kind = entity_in(*item).kind();
+    return kind == Entity::POLICY ? 0 : kind == Entity::GROUP ? 1 : 2;
+}
+
+// Nodes would send requests to it, or believe its tokens, and did not before.
+bool gains_trust(const Entity& old, const Entity& provider) {
+    return provider.is_approved() && (!old.is_approved() || old.issuer() != provider.issuer() ||
+                                      (provider.keys().empty() && !old.keys().empty()) ||
+                                      (provider.has_sign_in() && !old.has_sign_in()));
+}
+
+// Removes the changes that add trust. The others are applied without waiting for consent, because
+// they may remove an audience or a signing key.
+void hold_back_trust(const Entity& old, Described* provider) {
+    Entity& entity = entity_of(*provider);
+    if (!old.has_sign_in()) {
+        entity.clear_sign_in();
+        provider->clear_secret();
+    }
+    for (int i = entity.token_rules_size() - 1; i >= 0; --i) {
+        if (s3::has_token_rule(old, entity.token_rules(i))) continue;
+        entity.mutable_token_rules()->DeleteSubrange(i, 1);
+    }
+    if (gains_trust(old, entity)) entity.set_is_approved(false);
+}
+
+class Rules {
+  public:
+    explicit Rules(TargetState* target)
+        : target_(target), at_(target->at), own_(target->own_principals()) {
+        for (const Entity& policy : s3::built_in_policies()) policies_.insert(s3::arn_of(policy));
+        for (const auto& [name, id] : at_.here.bucket_ids) own_ids_.insert(id);
+        for (const auto& [id, item] : at_.here.entities) {
+            if (target->follows(id)) continue;
+            own_ids_.insert(id);
+            own_names_.insert(base::lower_case(unique_name(entity_in(item))));
+        }
+    }
+
+    void follow(Described wanted) {
+        const std::string id = entity_in(wanted).id();
+        const Described* const here = found_in(at_.here.entities, id);
+        if (const std::string flaw = validation_error_of(wanted); !flaw.empty())
+            return stop(wanted, flaw);
+        if (here != nullptr) {
+            if (entity_in(*here).kind() != entity_in(wanted).kind()) return stop(wanted, kIdTaken);
+            entity_of(wanted).set_created_ms(entity_in(*here).created_ms());
+        }
+        strip(&wanted);
+        if (here != nullptr && target_->keeps(id)) return compare_kept(*here, wanted);
+        if (own_ids_.contains(id) || meta::is_user_of_any_pairing(at_.site, id)) {
+            return stop(wanted, kIdTaken);
+        }
+        if (here != nullptr) take_stop(&wanted);
+        if (here != nullptr && here->entity().disabled() && !wanted.entity().disabled()) {
+            wanted.mutable_entity()->set_disabled(!target_->may_switch_on(*here));
+        }
+        if (target_->keeps_own_change(here, wanted)) return follow_only_status(here, wanted);
+        if (!settle_consent(here, &wanted)) return;
+        if (const std::string why = obstacle_to(entity_in(wanted)); !why.empty()) {
+            return stop(wanted, why);
+        }
+        target_->mark(id, false);
+        offer(entity_in(wanted));
+        takers_[unique_name(entity_in(wanted))] = id;
+        target_->description.entities[id] = std::move(wanted);
+    }
+
+    // Of those that stay although the first site has given their names to others.
+    void free_names() {
+        for (auto& [id, item] : target_->description.entities) {
+            const std::string* const taker = found_in(takers_, unique_name(entity_in(item)));
+            if (taker != nullptr && *taker != id)
+                entity_of(item).set_name(spare_name(entity_in(item)));
+        }
+    }
+
+  private:
+    static constexpr std::string_view kIdTaken =
+        "Something of this site's own has its id. Make it anew at the first site.";
+
+    // Takes the later of the two times at which the user was disabled. That needs no consent,
+    // because it only ends sessions and presigned URLs.
+    void take_stop(Described* wanted) {
+        const auto found = target_->description.entities.find(entity_in(*wanted).id());
+        if (found == target_->description.entities.end()) return;
+        proto::DescribedEntity& next = *found->second.mutable_entity();
+        next.set_stopped_ms(std::max(next.stopped_ms(), wanted->entity().stopped_ms()));
+        wanted->mutable_entity()->set_stopped_ms(next.stopped_ms());
+    }
+
+    void strip(Described* wanted) {
+        Entity stripped = without_admin_grants(entity_in(*wanted));
+        if (are_alike(stripped, entity_in(*wanted))) return;
+        target_->note(subject_of(*wanted).part("admin"),
+                      "Its admin actions do not follow. Give them again after a promotion.");
+        entity_of(*wanted) = std::move(stripped);
+    }
+
+    // Lets replicated users, groups and roles refer to this policy or group.
+    void offer(const Entity& entity) {
+        if (entity.kind() == Entity::POLICY) policies_.insert(s3::arn_of(entity));
+        if (entity.kind() == Entity::GROUP) groups_.insert(entity.id());
+    }
+
+    void follow_only_status(const Described* here, const Described& wanted) {
+        if (here == nullptr) return;
+        Described& next = target_->description.entities.at(entity_in(wanted).id());
+        if (wanted.entity().disabled() || !target_->doubts(entity_in(wanted).id())) {
+            next.mutable_entity()->set_disabled(wanted.entity().disabled());
+        }
+        if (!entity_in(wanted).is_approved()) entity_of(next).set_is_approved(false);
+        offer(entity_in(*here));
+    }
+
+    // Reports a conflict, and disables the local copy: the entity may have lost rights at the first
+    // site.
+    void stop(const Described& wanted, std::string_view why) {
+        target_->conflict(subject_of(wanted), why);
+        const auto here = target_->description.entities.find(entity_in(wanted).id());
+        if (here == target_->description.entities.end() || !target_->follows(here->first)) return;
+        const Entity::Kind kind = entity_in(here->second).kind();
+        if (kind == Entity::USER) here->second.mutable_entity()->set_disabled(true);
+        if (kind == Entity::ROLE || kind == Entity::PROVIDER)
+            target_->description.entities.erase(here);
+    }
+
+    // Names a group or policy of the entity that is not replicated. Without it, the entity could
+    // lack a Deny.
+    [[nodiscard]] std::string lack_of(const Entity& entity) const {
+        for (const std::string& arn : entity.attached()) {
+            if (!policies_.contains(arn)) return "policy " + arn.substr(arn.rfind('/') + 1);
+        }
+        for (const std::string& id : entity.groups()) {
+            if (!groups_.contains(id)) return "group " + name_by_id(id, at_.wanted);
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string obstacle_to(const Entity& entity) const {
+        const std::string name = unique_name(entity);
+        if (own_names_.contains(base::lower_case(name)) || takers_.contains(name)) {
+            return fmt::format(
+                "This site has another {} of this name. Remove or rename one of them.",
+                kind_word(entity));
+        }
+        const std::string lack = lack_of(entity);
+        if (lack.empty()) return {};
+        return fmt::format("It cannot be used here, because its {} does not follow.", lack);
+    }
+
+    bool has_consent(const Described* here, const Described& wanted, std::string_view why) {
+        return target_->has_consent(
+            subject_of(wanted), why,
+            {identity_text(here, at_.here), identity_text(&wanted, at_.wanted),
+             at_.digests.at(item_name(wanted))});
+    }
+
+    // Removes from `wanted` what still needs consent. Returns false if nothing of it can be
+    // applied.
+    bool settle_consent(const Described* here, Described* wanted) {
+        const Entity& next = entity_in(*wanted);
+        const Entity& old = here != nullptr ? entity_in(*here) : Entity::default_instance();
+        if (here == nullptr ? target_->may_be_revoked(next.created_ms())
+                            : target_->doubts(next.id())) {
+            return passes_doubt(here, *wanted);
+        }
+        const bool gives_more = !std::ranges::all_of(
+            next.token_rules(), [&old](const auto& rule) { return s3::has_token_rule(old, rule); });
+        const std::string_view risk =
+            gains_trust(old, next)
+                ? "This site would send requests to the provider's URL, and believe its tokens."
+                : "The provider's tokens would get policies without a role.";
+        if ((gains_trust(old, next) || gives_more) && !has_consent(here, *wanted, risk)) {
+            hold_back_trust(old, wanted);
+            return here != nullptr;
+        }
+        if (old.trust_policy() == next.trust_policy()) return true;
+        std::string trust = trust_without_consent(old.trust_policy(), next.trust_policy(), own_);
+        if (trust == next.trust_policy() ||
+            has_consent(here, *wanted,
+                        "Any user, anybody with an account at the provider, or one of this site's "
+                        "own could assume it.")) {
+            return true;
+        }
+        entity_of(*wanted).set_trust_policy(std::move(trust));
+        return here != nullptr;
+    }
+
+    bool passes_doubt(const Described* here, const Described& wanted) {
+        if (here == nullptr) return has_consent(here, wanted, kFirstSiteRolledBack);
+        Described& next = target_->description.entities.at(entity_in(wanted).id());
+        if (wanted.entity().disabled()) next.mutable_entity()->set_disabled(true);
+        if (are_alike(next, wanted)) {
+            target_->end_doubt(entity_in(wanted).id());
+            return true;
+        }
+        if (has_consent(here, wanted, kFirstSiteRolledBack)) return true;
+        offer(entity_in(*here));
+        return false;
+    }
+
+    void compare_kept(const Described& here, const Described& wanted) {
+        const Entity& entity = entity_in(here);
+        const DifferenceSubject matter = subject_of(here);
+        target_->end_own_change(matter);  // it stays as it is anyway
+        proto::DescribedEntity& next =
+            *target_->description.entities.at(entity.id()).mutable_entity();
+        const bool disables = wanted.entity().disabled();
+        const auto word = [](bool is_disabled) { return is_disabled ? "disabled" : "enabled"; };
+        if (disables != next.disabled() &&
+            ((disables && target_->adopts()) ||
+             target_->has_consent(matter.part("status"), "This user is one of this site's own.",
+                                  {word(!disables), word(disables)}))) {
+            next.set_disabled(disables);
+        }
+        const Entity stripped = without_admin_grants(entity);
+        if (!are_alike(stripped, entity_in(wanted)) || here.secret() != wanted.secret() ||
+            !are_alike(here.entity().quota(), wanted.entity().quota())) {
+            return target_->conflict(
+                matter,
+                "It differs, and stays as it is: admins of this site need it. Change it here.",
+                {identity_text(&here, at_.here), identity_text(&wanted, at_.wanted)});
+        }
+        target_->note(matter, "It stays this site's own, because admins of this site need it.");
+        if (are_alike(stripped, entity) && lack_of(entity).empty()) offer(entity);
+    }
+
+    TargetState* target_;
+    const SyncInputs& at_;
+    const OwnPrincipals own_;
+    std::set<std::string> own_ids_;
+    std::set<std::string> own_names_;
+    std::set<std::string> policies_;             // ARNs
+    std::set<std::string> groups_;               // ids
+    std::map<std::string, std::string> takers_;  // ids by unique_name()
+};
+
+}  // namespace
+}  // namespace entity_rules
+
+void follow_entities(TargetState* target) {
+    entity_rules::Rules rules(target);
+    for (const int turn : {0, 1, 2}) {
+        for (const auto& [id, item] : target->at.wanted.entities) {
+            if (entity_rules::turn_of(&item) == turn) rules.follow(item);
+        }
+    }
+    rules.free_names();
+}
+
+}  // namespace hamster::sites

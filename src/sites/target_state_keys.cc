@@ -1,0 +1,154 @@
+// The rules for access keys (see target_state.h). A key is replicated if its user is.
+#include <utility>
+
+#include "sites/description_check.h"
+#include "sites/description_text.h"
+#include "sites/target_state.h"
+
+namespace hamster::sites {
+
+namespace key_rules {
+namespace {
+
+using proto::Described;
+
+constexpr std::string_view kOfOwnUser = "The user of this key is an admin of this site.";
+
+// By the marks as they are stored: the rules for entities may have ended the doubt about the user.
+// It goes on until its keys are the same too.
+bool renews_doubt(TargetState* target, const std::string& user) {
+    const proto::FollowedMark* const mark = found_in(target->at.marks, user);
+    if (mark == nullptr || target->at.head.was_first() || !target->follows(user)) return false;
+    target->marks.at(user).set_recovered_ms(mark->recovered_ms());
+    return target->doubts(user);
+}
+
+void deactivate(TargetState* target, const Described& here) {
+    target->description.keys.at(here.key().access_key_id()).mutable_key()->set_is_inactive(true);
+}
+
+bool has_consent(TargetState* target, const Described* here, const Described& wanted,
+                 std::string_view why) {
+    std::string proposed = identity_text(&wanted, target->at.wanted);
+    if (here != nullptr && here->secret() != wanted.secret()) proposed += "\nwith another secret";
+    return target->has_consent(subject_of(wanted), why,
+                               {identity_text(here, target->at.here), std::move(proposed),
+                                target->at.digests.at(item_name(wanted))});
+}
+
+// The first site has no such key, or not with this user and this secret.
+void revoke(TargetState* target, const Described& here) {
+    const std::string& user = here.key().user_id();
+    const DifferenceSubject matter = subject_of(here).part("removal");
+    const std::string now = identity_text(&here, target->at.here);
+    if (target->keeps(user)) {
+        if (here.key().is_inactive()) {
+            return target->note(matter,
+                                "The first site does not have this key. It is inactive here.");
+        }
+        if (target->adopts() || target->has_consent(matter, kOfOwnUser, {now, "inactive"})) {
+            deactivate(target, here);
+        }
+    } else if (renews_doubt(target, user) &&
+               !target->has_consent(matter, kFirstSiteRolledBack, {now, "removed"})) {
+        deactivate(target, here);
+    } else {
+        target->description.keys.erase(here.key().access_key_id());
+    }
+}
+
+// The first site knows this key, so whoever controls that site is an admin here. A key that was
+// created after the pairing has already had consent.
+void ask_about_shared(TargetState* target, const Described& here) {
+    if (here.key().is_inactive() || here.key().created_ms() > target->at.site.paired_ms()) return;
+    constexpr std::string_view kWhy =
+        "The first site knows this key, and its user is an admin here. Accept to switch it off "
+        "here. Refuse to keep it, and to trust the first site with it.";
+    if (target->has_consent(subject_of(here).part("shared secret"), kWhy,
+                            {identity_text(&here, target->at.here), "inactive"})) {
+        deactivate(target, here);
+    }
+}
+
+void judge_present(TargetState* target, const Described& here) {
+    const std::string& id = here.key().access_key_id();
+    const std::string& user = here.key().user_id();
+    if (!target->follows(user) && !target->keeps(user)) return;
+    if (!target->description.entities.contains(user)) {
+        target->description.keys.erase(id);
+        return;
+    }
+    if (!target->at.wanted.entities.contains(user)) return;  // it stays with its user
+    const Described* const wanted = found_in(target->at.wanted.keys, id);
+    if (wanted == nullptr || wanted->key().user_id() != user || wanted->secret() != here.secret()) {
+        return revoke(target, here);
+    }
+    // The later time of deactivation applies without consent: it only ends sessions and presigned
+    // URLs.
+    if (target->follows(user) && wanted->key().stopped_ms() > here.key().stopped_ms() &&
+        validation_error_of(*wanted).empty()) {
+        target->description.keys.at(id).mutable_key()->set_stopped_ms(wanted->key().stopped_ms());
+    }
+    const bool stops = wanted->key().is_inactive() || !validation_error_of(*wanted).empty();
+    if (stops && (target->follows(user) || target->adopts())) deactivate(target, here);
+    if (!stops && target->keeps(user)) ask_about_shared(target, here);
+}
+
+std::string obstacle_to(const TargetState& target, const Described* here, const Described& wanted) {
+    const auto& is_root_key = target.at.around.is_root_key;
+    if (is_root_key && is_root_key(wanted.key().access_key_id())) {
+        return "Root has this access key here. Give root or the user another one.";
+    }
+    if (here != nullptr && here->key().user_id() != wanted.key().user_id() &&
+        !target.follows(here->key().user_id())) {
+        return "A user of this site's own has this access key. Revoke one of the two.";
+    }
+    return validation_error_of(wanted);
+}
+
+void follow(TargetState* target, Described wanted) {
+    const std::string id = wanted.key().access_key_id();
+    const std::string user = wanted.key().user_id();
+    const Described* const holder = found_in(target->description.entities, user);
+    if (holder == nullptr || entity_in(*holder).kind() != proto::Entity::USER ||
+        !target->at.wanted.entities.contains(user) ||
+        (!target->follows(user) && !target->keeps(user))) {
+        return target->note(subject_of(wanted), "Its user has not followed.");
+    }
+    const Described* const here = found_in(target->description.keys, id);
+    if (const std::string why = obstacle_to(*target, here, wanted); !why.empty()) {
+        return target->conflict(subject_of(wanted), why);
+    }
+    if (target->keeps(user))
+        target->end_own_change(subject_of(wanted));  // each change waits anyway
+    const bool keeps_own_change = target->keeps_own_change(here, wanted);
+    const bool is_old = target->may_be_revoked(wanted.key().created_ms());
+    if (here != nullptr) {
+        wanted.mutable_key()->set_created_ms(here->key().created_ms());  // apply sets it
+        wanted.mutable_key()->set_stopped_ms(here->key().stopped_ms());
+        if (target->follows(user) && here->key().is_inactive() && !wanted.key().is_inactive()) {
+            wanted.mutable_key()->set_is_inactive(!target->may_switch_on(*here));
+        }
+        if (target->keeps(user) && here->key().is_inactive() && here->secret() == wanted.secret()) {
+            return;
+        }
+        if (are_alike(*here, wanted)) return;
+    }
+    if (keeps_own_change) return;
+    if (target->keeps(user)) {
+        if (!has_consent(target, here, wanted, kOfOwnUser)) return;
+    } else if (is_old && (here == nullptr || renews_doubt(target, here->key().user_id()))) {
+        if (!has_consent(target, here, wanted, kFirstSiteRolledBack)) return;
+    }
+    target->description.keys[id] = std::move(wanted);
+}
+
+}  // namespace
+}  // namespace key_rules
+
+void follow_keys(TargetState* target) {
+    for (const auto& [id, key] : target->at.here.keys) key_rules::judge_present(target, key);
+    for (const auto& [id, key] : target->at.wanted.keys) key_rules::follow(target, key);
+}
+
+}  // namespace hamster::sites

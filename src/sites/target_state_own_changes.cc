@@ -1,0 +1,61 @@
+// Finds what this site changed while it was the first site, and the promoted site may never have
+// received. Each such item has a difference "own change" until the rules find it equal at both
+// sites.
+#include <set>
+
+#include "sites/description_text.h"
+#include "sites/target_state.h"
+
+namespace hamster::sites {
+
+namespace {
+
+DifferenceSubject own_change_of(const DifferenceSubject& matter) {
+    return matter.part("own change");
+}
+
+}  // namespace
+
+void find_own_changes(TargetState* target) {
+    const SyncInputs& at = target->at;
+    std::set<std::string> unsent;
+    for (const proto::UnsentChange& one : at.head.unsent()) unsent.insert(one.id());
+    const auto look_at = [&](const std::string& id, const DifferenceSubject& item) {
+        const DifferenceSubject matter = own_change_of(item);
+        if (target->differences.contains(matter.subject())) return;  // of a bucket that rests
+        if (unsent.contains(id) || unsent.contains("") ||
+            at.differences.contains(matter.subject())) {
+            target->note(matter, "It was changed while this site was the first.");
+        }
+    };
+    for (const auto& [id, item] : at.wanted.entities) look_at(id, subject_of(item));
+    for (const auto& [id, item] : at.wanted.keys) look_at(id, subject_of(item));
+    for (const auto& [name, id] : at.here.bucket_ids) {
+        if (at.wanted.buckets.contains(name)) look_at(id, subject_of_bucket(name));
+    }
+}
+
+bool TargetState::has_own_change(const DifferenceSubject& matter) const {
+    return differences.contains(own_change_of(matter).subject());
+}
+
+void TargetState::end_own_change(const DifferenceSubject& matter) {
+    differences.erase(own_change_of(matter).subject());
+}
+
+bool TargetState::keeps_own_change(const proto::Described* here, const proto::Described& wanted) {
+    const DifferenceSubject matter = subject_of(wanted);
+    // Whether it is switched off is for may_switch_on().
+    if (here != nullptr && here->secret() == wanted.secret() &&
+        are_alike(entity_in(*here), entity_in(wanted)) &&
+        here->key().policy() == wanted.key().policy() &&
+        here->key().expires_ms() == wanted.key().expires_ms()) {
+        end_own_change(matter);
+    }
+    return has_own_change(matter) &&
+           !has_consent(own_change_of(matter), kUndoesOwnChange,
+                        {here == nullptr ? "removed" : identity_text(here, at.here),
+                         identity_text(&wanted, at.wanted), at.digests.at(matter.item)});
+}
+
+}  // namespace hamster::sites

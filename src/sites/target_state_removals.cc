@@ -1,0 +1,135 @@
+// The rules for IAM entities that the first site no longer has. A removed user is always disabled
+// at once, but deleting it may need consent.
+#include <algorithm>
+#include <set>
+#include <vector>
+
+#include "meta/schema/lifecycle.h"
+#include "s3/auth/principals.h"
+#include "sites/description_text.h"
+#include "sites/target_state.h"
+
+namespace hamster::sites {
+
+namespace removal_rules {
+namespace {
+
+using proto::Described;
+using proto::Entity;
+
+// So many users, or a tenth of all, go in a day without consent.
+constexpr std::uint64_t kRemovalsPerDay = 10;
+constexpr std::uint64_t kFewUsers = 2;  // so many may also be the last ones
+
+std::vector<const Described*> gone_ones(const TargetState& target, Entity::Kind kind) {
+    std::vector<const Described*> gone;
+    for (const auto& [id, item] : target.at.here.entities) {
+        if (entity_in(item).kind() == kind && target.follows(id) &&
+            !target.at.wanted.entities.contains(id)) {
+            gone.push_back(&item);
+        }
+    }
+    return gone;
+}
+
+bool may_remove(TargetState* target, const Described& item, std::string_view why) {
+    return target->has_consent(subject_of(item).part("removal"), why,
+                               {identity_text(&item, target->at.here), "removed"});
+}
+
+bool are_too_many(TargetState* target, std::uint64_t gone) {
+    proto::FollowedState& state = target->state;
+    if (gone > 0 && target->at.around.now_ms >= state.removed_since_ms() + meta::kDayMs) {
+        state.set_removed(0);
+        state.set_removed_since_ms(target->at.around.now_ms);
+    }
+    const auto left = static_cast<std::uint64_t>(
+        std::ranges::count_if(target->at.wanted.entities, [target](const auto& one) {
+            return entity_in(one.second).kind() == Entity::USER &&
+                   target->at.here.entities.contains(one.first);
+        }));
+    return (left == 0 && gone > kFewUsers) ||
+           state.removed() + gone > std::max(kRemovalsPerDay, left / 10);
+}
+
+void remove_users(TargetState* target) {
+    std::set<std::string> owners;
+    for (const auto& [name, bucket] : target->description.buckets) owners.insert(bucket.owner());
+    const auto was_asked = [target](const Described* user) {
+        return target->at.differences.contains(subject_of(*user).part("removal").subject());
+    };
+    const auto gone = gone_ones(*target, Entity::USER);
+    const auto fresh = std::ranges::count_if(gone, [&](const Described* user) {
+        return !was_asked(user) && !owners.contains(entity_in(*user).id());
+    });
+    const bool is_sweeping = are_too_many(target, static_cast<std::uint64_t>(fresh));
+    for (const Described* const user : gone) {
+        const std::string& id = entity_in(*user).id();
+        target->description.entities.at(id).mutable_entity()->set_disabled(true);
+        if (owners.contains(id)) {
+            target->note(subject_of(*user),
+                         "The first site has removed this user. It is disabled "
+                         "here, and stays while it owns a bucket.");
+        } else if (!is_sweeping && !was_asked(user) && !target->doubts(id)) {
+            target->state.set_removed(target->state.removed() + 1);
+            target->description.entities.erase(id);
+        } else if (may_remove(target, *user,
+                              target->doubts(id)
+                                  ? kFirstSiteRolledBack
+                                  : "The first site has removed many users. This one is "
+                                    "disabled here, and still has its keys.")) {
+            target->description.entities.erase(id);
+        }
+    }
+}
+
+void remove_others(TargetState* target, Entity::Kind kind) {
+    std::set<std::string> used;
+    for (const auto& [id, item] : target->description.entities) {
+        used.insert(entity_in(item).groups().begin(), entity_in(item).groups().end());
+        used.insert(entity_in(item).attached().begin(), entity_in(item).attached().end());
+    }
+    for (const Described* const item : gone_ones(*target, kind)) {
+        const std::string& id = entity_in(*item).id();
+        // It may have given its name to another.
+        if (used.contains(id) ||
+            used.contains(s3::arn_of(entity_in(target->description.entities.at(id))))) {
+            target->note(subject_of(*item),
+                         "The first site has removed it. It stays while it is used here.");
+        } else if (!target->doubts(id) || may_remove(target, *item, kFirstSiteRolledBack)) {
+            target->description.entities.erase(id);
+        }
+    }
+}
+
+void name_kept_ones(TargetState* target) {
+    for (auto& [id, item] : target->description.entities) {
+        if (!target->keeps(id) || target->at.wanted.entities.contains(id)) continue;
+        if (entity_in(item).kind() != Entity::USER) {
+            target->note(subject_of(item), "Only this site has it.");
+        } else if (item.entity().disabled()) {
+            target->note(subject_of(item),
+                         "Only this site has this user. It is disabled, because it "
+                         "may have been removed at the first site.");
+        } else if (target->has_consent(subject_of(item).part("status"),
+                                       "Only this site has this user. It may have been removed at "
+                                       "the first site.",
+                                       {"enabled", "disabled"})) {
+            item.mutable_entity()->set_disabled(true);
+        }
+    }
+}
+
+}  // namespace
+}  // namespace removal_rules
+
+void follow_removals(TargetState* target) {
+    using proto::Entity;
+    removal_rules::remove_users(target);
+    for (const auto kind : {Entity::ROLE, Entity::PROVIDER, Entity::GROUP, Entity::POLICY}) {
+        removal_rules::remove_others(target, kind);
+    }
+    removal_rules::name_kept_ones(target);
+}
+
+}  // namespace hamster::sites
