@@ -85,7 +85,7 @@ pictures: setup build ## take the pictures of the console for the manual
 format: tools ## clang-format and prettier on everything
 	@git ls-files -co --exclude-standard '*.cc' '*.h' '*.inl' | xargs clang-format-19 -i
 	@scripts/setup eslint
-	@build/eslint/node_modules/.bin/prettier --log-level warn --write src/console/web/src
+	@build/eslint/node_modules/.bin/prettier --log-level warn --write src/control/console/web/src
 
 fuzz: tools ## run every fuzzer for FUZZ_SECONDS (default 60) each
 	@scripts/build asan fuzzers

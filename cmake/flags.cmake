@@ -12,7 +12,10 @@ set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/generated)
-include_directories(${HAMSTER_ROOT}/src)
+# An include names a module and a file in it, as in "raft/log.h", but not the layer.
+foreach(layer foundation storage distributed api services control)
+    include_directories(${HAMSTER_ROOT}/src/${layer})
+endforeach()
 include_directories(SYSTEM ${CMAKE_BINARY_DIR}/generated)
 add_compile_definitions(
     BOOST_ASIO_NO_DEPRECATED

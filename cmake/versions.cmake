@@ -3,7 +3,7 @@
 block()
     set(linked ${HAMSTER_ROOT}/packaging/linked.txt)
     set(status ${HAMSTER_SYSROOT}/var/lib/dpkg/status)
-    set(lock ${HAMSTER_ROOT}/src/console/web/package-lock.json)
+    set(lock ${HAMSTER_ROOT}/src/control/console/web/package-lock.json)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${linked} ${status} ${lock})
     set(members "")
 

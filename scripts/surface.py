@@ -30,7 +30,7 @@ HEAD = """\
 """
 WIDTH = 120
 
-# Subject, where in src/ to look, and what to find there.
+# Subject, in which module or file to look, and what to find there.
 NAMED_IN_SOURCES = [
     ("alarm", "admin/alarms/alarm.cc", r'\{AlarmId::\w+,\s*"(\w+)"'),
     ("exit", "cli/", r"\bkExit(\w+) (=) (\d+);"),
@@ -137,7 +137,7 @@ def of_file(schema: Json, parent: str = "", name: str = "") -> Iterator[Fact]:
 
 
 def of_source(path: str, text: str) -> Iterator[Fact]:
-    """What the binary does not list. `path` is below src/."""
+    """What the binary does not list. `path` begins with the module."""
     for subject, place, pattern in NAMED_IN_SOURCES:
         if path.startswith(place):
             yield from set(about(subject, map("".join, re.findall(pattern, text)))) - NOT_PROMISED

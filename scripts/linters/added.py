@@ -13,7 +13,7 @@ import subprocess
 from collections.abc import Callable
 
 OLDER = "scripts/linters/older.txt"
-CONSOLE = "src/console/web/src/"  # has checks of its own: console.py
+CONSOLE = "src/control/console/web/src/"  # has checks of its own: console.py
 PYTHON_TOOLS = "build/venv/bin"
 NODE_PACKAGES = "build/eslint"
 NODE_TOOLS = f"{NODE_PACKAGES}/node_modules/.bin"

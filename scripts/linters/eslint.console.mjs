@@ -34,7 +34,7 @@ export default [
   ...typescript.configs.strictTypeChecked,
   {
     languageOptions: {
-      parserOptions: { project: "src/console/web/tsconfig.json", tsconfigRootDir: process.cwd() },
+      parserOptions: { project: "src/control/console/web/tsconfig.json", tsconfigRootDir: process.cwd() },
     },
     plugins: { "react-hooks": hooks },
     rules: {

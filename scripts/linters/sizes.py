@@ -10,8 +10,8 @@ from pathlib import Path
 MOST_SOURCES = 55  # of a folder: about fifty
 MOST_METHODS = 44  # of a class: about forty
 LARGE_BY_NATURE = {
-    "src/raft/core.h": "Core",  # one algorithm, kept in one piece to be read beside its thesis
-    "src/meta/view/view.h": "View",  # a query for each kind of row, without state of its own
+    "src/distributed/raft/core.h": "Core",  # one algorithm, kept in one piece to be read beside its thesis
+    "src/distributed/meta/view/view.h": "View",  # a query for each kind of row, without state of its own
 }
 
 NOT_CODE = re.compile(

@@ -17,6 +17,9 @@ import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
+from testing.modules import LAYERS
+
+LAYER_FOLDERS = [f"src/{layer}" for layer in LAYERS]
 TIDY = "clang-tidy-19"
 BUILD = "build/release"
 DATABASE = Path(BUILD, "tidy", "compile_commands.json")
@@ -51,8 +54,8 @@ def included_by(path: str) -> tuple[str, ...]:
     found: list[str] = []
     for name in re.findall(r'^\s*#\s*include "([^"]+)"', Path(path).read_text(), re.MULTILINE):
         if name.endswith(".pb.h"):
-            found += map(str, Path("src/proto").glob("*.proto"))
-        for folder in [os.path.dirname(path), "src", "tests/simulation"]:
+            found += map(str, Path("src/foundation/proto").glob("*.proto"))
+        for folder in [os.path.dirname(path), *LAYER_FOLDERS, "tests/simulation"]:
             if os.path.isfile(os.path.join(folder, name)):
                 found.append(os.path.relpath(os.path.join(folder, name)))
                 break

@@ -53,7 +53,7 @@ OF_ALL_PROCESS_TESTS = (
     "scripts/setup",
     "scripts/sysroot",
     "src/CMakeLists.txt",
-    "src/console/web",
+    "src/control/console/web",
     "tests/pytest.ini",
     "tests/passed_earlier.py",
     "tests/released",
@@ -117,7 +117,7 @@ def unit_tests(module: str, preset: str, lane: Lane, need: str, before: str = ""
     sanitizer = {"asan": " under ASan", "tsan": " under TSan"}.get(preset, "")
     name = f"{'all ' * is_whole}unit tests of {module}{sanitizer}"
     command = f"{before} scripts/unit-tests {preset} {module}".strip()
-    data = "tests/s3_scripts" if module == "scripts" else f"src/{module}/*testdata"
+    data = "tests/s3_scripts" if module == "scripts" else f"src/*/{module}/*testdata"
     inputs = Inputs(
         files=("cmake/tests.cmake", "scripts/unit-tests", data),
         built=(f"{preset}/**/{module}_test",),

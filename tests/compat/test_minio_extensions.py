@@ -64,7 +64,7 @@ def keep_versions(s3, bucket):
 
 
 def test_the_manual_has_the_table_of_the_code():
-    source = pathlib.Path(ROOT, "src", "s3", "minio", "extensions.cc").read_text()
+    source = pathlib.Path(ROOT, "src", "api", "s3", "minio", "extensions.cc").read_text()
     rows = rows_under("Headers") + rows_under("Parameters")
     assert re.findall(r'\{"([^"]+)",\s+Fate::k(\w+)', source) == [
         (name, answer.title().replace(" ", "")) for name, answer, _ in rows

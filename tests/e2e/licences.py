@@ -8,7 +8,7 @@ from hamster_process import ROOT
 from image import PACKAGING, architecture
 
 SYSROOT = Path(ROOT, f"build/{architecture()}-root")
-WEB = Path(ROOT, "src/console/web")
+WEB = Path(ROOT, "src/control/console/web")
 
 
 def linked():

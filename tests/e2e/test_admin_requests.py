@@ -263,7 +263,7 @@ def test_a_listed_row_makes_its_like_unless_that_would_lack_a_protection(node):
 def test_the_table_of_answers_that_come_back_has_real_names():
     document = printed()
     known = {one["operationId"] for path in document["paths"].values() for one in path.values()}
-    source = pathlib.Path(ROOT, "src", "admin", "echoed_response.cc").read_text()
+    source = pathlib.Path(ROOT, "src", "control", "admin", "echoed_response.cc").read_text()
     rows = re.findall(r'type_of<(\w+)>,\s+" ([^"]+) "(?:,\s+" ([^"]+) ")?}', source)
     assert len(rows) == source.count("type_of<")
     for answer, operations, fields in rows:

@@ -144,7 +144,7 @@ def refuse_until_recorded(node, s3):
 
 
 def test_the_page_has_every_field_and_name_and_its_example_holds(tmp_path):
-    schema = Path(ROOT, "src/proto/records.proto").read_text()
+    schema = Path(ROOT, "src/foundation/proto/records.proto").read_text()
     record = schema.split("message FeedRecord {")[1].split("\n}")[0]
     fields = re.findall(r"^  \w+ (\w+) = (\d+);", record, re.MULTILINE)
     assert {name.removesuffix("_ms"): int(number) for name, number in fields} == {

@@ -148,9 +148,9 @@ def test_a_copy_of_a_clone_builds_its_own_sources_with_our_flags(tmp_path):
         (first / name).symlink_to(Path(ROOT, name))
     ask = ["scripts/build", "release", "-t", "commands", "hamster_base_defaults"]
     code, said = run(*ask, cwd=first, CXXFLAGS="-march=native")
-    assert code == 0 and f"{first}/src/base/planted.cc" in said and "native" not in said
+    assert code == 0 and f"{first}/src/foundation/base/planted.cc" in said and "native" not in said
     shutil.copytree(first, copy, symlinks=True)
-    assert f"{copy}/src/base/planted.cc" in run(*ask, cwd=copy)[1]
+    assert f"{copy}/src/foundation/base/planted.cc" in run(*ask, cwd=copy)[1]
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")

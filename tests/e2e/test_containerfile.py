@@ -79,7 +79,7 @@ def test_the_engine_gets_the_source_and_no_store_or_key(tmp_path):
     private = ["data/cluster.secret", "data.env", "data.secret.d/key", "other/cluster.secret"]
     private += [".env", "deploy/compose/one-node/.env", ".git/config", "build/release/hamster"]
     context = tmp_path / "context"
-    for name in [*source, *private, "src/console/web/node_modules/of-the-host"]:
+    for name in [*source, *private, "src/control/console/web/node_modules/of-the-host"]:
         (context / name).parent.mkdir(parents=True, exist_ok=True)
         (context / name).touch()
     shutil.copy(Path(ROOT, ".dockerignore"), context)

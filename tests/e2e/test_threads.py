@@ -195,7 +195,7 @@ def is_within_rocksdb(report: str) -> bool:
         and all("#1 " in access and "src/" not in access for access in blocks[:2])
         and "by main thread:" not in blocks[0] + blocks[1]
         and len(started) >= 2
-        and all("src/kv/open.cc" in block for block in started)
+        and all("src/storage/kv/open.cc" in block for block in started)
     )
 
 

@@ -1,6 +1,7 @@
 // Simulated nodes show each other the same few certificates again and again, and OpenSSL takes long
 // to parse and to verify each. Both are pure functions of bytes, so the linker (--wrap) puts these
-// in front of them, which remember successes. All checks of src/crypto still run. One thread.
+// in front of them, which remember successes. All checks of src/foundation/crypto still run. One
+// thread.
 #include <openssl/evp.h>
 #include <openssl/x509.h>
 

@@ -6,7 +6,7 @@ list(TRANSFORM schemas REPLACE .+ ${generated}/proto/\\0.pb.cc OUTPUT_VARIABLE s
 add_custom_command(
     OUTPUT ${headers} ${sources}
     COMMAND ${CMAKE_COMMAND} -E env SYSROOT=${HAMSTER_HOST_SYSROOT}
-            ${HAMSTER_ROOT}/cmake/protoc --cpp_out=${generated} -I${HAMSTER_ROOT}/src ${inputs}
+            ${HAMSTER_ROOT}/cmake/protoc --cpp_out=${generated} -I${HAMSTER_ROOT}/src/foundation ${inputs}
     DEPENDS ${inputs}
     COMMENT "Generating the code of the schemas"
     VERBATIM)

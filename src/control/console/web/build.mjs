@@ -56,7 +56,7 @@ function source(files) {
     const tag = `W/"${sha256(plain, "hex").slice(0, 32)}"`;
     return `    {${[path, type, plain, gzipped, tag, hashes].map(literal).join(",\n     ")}},\n`;
   };
-  return `// Written by src/console/web/build.mjs.
+  return `// Written by src/control/console/web/build.mjs.
 #include "console/web_files.h"
 
 namespace hamster::console {
@@ -117,7 +117,7 @@ function filesOfPdfViewer() {
 
 function filesOfManual() {
   const [script, style] = bundle("src/manual/search.ts");
-  const made = manual(resolve(here, "../../.."));
+  const made = manual(resolve(here, "../../../.."));
   inputs.push(...made.inputs);
   return [
     file("/manual/manual.js", "text/javascript; charset=utf-8", script),

@@ -17,7 +17,7 @@ namespace {
 base::Bug planted_bug = base::Bug::kNone;
 }  // namespace
 
-// Stands in for the one of src/base/planted.cc, in this binary only.
+// Stands in for the one of src/foundation/base/planted.cc, in this binary only.
 bool base::planted(base::Bug bug) { return planted_bug == bug; }
 
 namespace raft {

@@ -17,7 +17,7 @@ namespace {
 
 namespace pb = google::protobuf;
 
-constexpr std::string_view kTable = "kLevelRows in src/meta/schema/level_table.cc";
+constexpr std::string_view kTable = "kLevelRows in src/distributed/meta/schema/level_table.cc";
 
 // How many names each released level has, from level 1 on. A release adds its number.
 constexpr std::array<std::size_t, 19> kReleasedNames{305, 18,  24,  46, 85, 143, 82, 37, 11, 0,
@@ -98,7 +98,7 @@ TEST(LevelTable, NamesNothingElseAndNothingTwice) {
             << named.name << " is not in the schemas, or stands twice in " << kTable;
         EXPECT_TRUE(named.level >= kFirstLevel && named.level <= kLevel)
             << named.name << " has level " << named.level << ". A new level needs kLevel in "
-            << "src/meta/schema/level.h and its release in level.cc";
+            << "src/distributed/meta/schema/level.h and its release in level.cc";
     }
 }
 

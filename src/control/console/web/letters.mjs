@@ -24,7 +24,7 @@ if (accents.length === 0) throw new Error("This Node.js lacks ICU. Install a com
 
 writeFileSync(
   process.argv[2],
-  `// Written by src/console/web/letters.mjs.
+  `// Written by src/control/console/web/letters.mjs.
 #include "console/ops/letter_table.h"
 
 namespace hamster::console {

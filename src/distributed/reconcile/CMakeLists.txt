@@ -11,7 +11,7 @@ hamster_room(reconcile
     COLD losses/
     DEPS hamster_jobs hamster_objects)
 hamster_test(reconcile
-    SOURCES ../../tests/simulation/partitions.cc batch_size_test.cc before_layout_test.cc
+    SOURCES ${HAMSTER_ROOT}/tests/simulation/partitions.cc batch_size_test.cc before_layout_test.cc
         collector_test.cc data_path_test.cc encryption_test.cc expected_shards_test.cc
         share/repair_throttle_test.cc share/space_budget_test.cc
         fetch_window_test.cc lone_node_test.cc overload_test.cc parity_check_test.cc

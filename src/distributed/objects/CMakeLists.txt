@@ -8,7 +8,7 @@ hamster_room(objects
         compression/frames.cc compression/compressing_source.cc compression/decompressing_reader.cc
     DEPS hamster_disks hamster_erasure hamster_placement hamster_keys ext_zstd)
 hamster_test(objects
-    SOURCES ../../tests/simulation/partitions.cc read_ahead_test.cc body_write_test.cc
+    SOURCES ${HAMSTER_ROOT}/tests/simulation/partitions.cc read_ahead_test.cc body_write_test.cc
         dying_disk_test.cc extent_test.cc layout_follower_test.cc placing_test.cc sealed_body_test.cc service_test.cc
         stripe_fetch_test.cc peers/exchange_test.cc peers/incoming_writes_test.cc
         peers/remote_test.cc peers/graceful_stop_test.cc

@@ -1,0 +1,18 @@
+"""The layers of src/ and their modules; see docs/architecture.md."""
+
+# From the top down. A module may include only those that stand after it.
+LAYERS = {
+    "control": ["cli", "bench", "node", "console", "mcadmin", "admin"],
+    "services": ["declaration", "sites", "replication", "importer", "transfer", "feed"],
+    "api": ["s3client", "iam", "s3"],
+    "distributed": ["cluster", "reconcile", "objects", "keys", "rpc", "meta", "placement", "raft"],
+    "storage": ["shards", "disks", "erasure", "kv", "wal"],
+    "foundation": ["crypto", "http", "jobs", "runtime", "proto", "limit", "access", "base"],
+}
+MODULES = [module for modules in LAYERS.values() for module in modules]
+FOLDERS = {module: f"src/{layer}/{module}" for layer, some in LAYERS.items() for module in some}
+
+
+def module_of(path: str) -> str | None:
+    """`path` is relative to the root of the clone. None: it lies in no module."""
+    return next((name for name, folder in FOLDERS.items() if path.startswith(folder + "/")), None)
