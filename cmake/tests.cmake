@@ -8,8 +8,8 @@ if(BUILD_TESTING)
 endif()
 
 # hamster_test(name SOURCES x_test.cc ... DEPS ...): one test binary, one ctest entry.
-#   ROOM        the room that it tests, if that has another name
-#   PLAIN       as for a room
+#   MODULE      the module that it tests, if that has another name
+#   PLAIN       as for a module
 #   DYNAMIC     it needs a library that Debian has no archive of
 #   OWN_MALLOC  it replaces operator new, as jemalloc does
 #   ENVIRONMENT NAME=VALUE, for ctest
@@ -17,15 +17,15 @@ function(hamster_test name)
     if(NOT BUILD_TESTING)
         return()
     endif()
-    cmake_parse_arguments(T "PLAIN;DYNAMIC;OWN_MALLOC" "ROOM;ENVIRONMENT" "SOURCES;DEPS" ${ARGN})
-    if(NOT T_ROOM)
-        set(T_ROOM ${name})
+    cmake_parse_arguments(T "PLAIN;DYNAMIC;OWN_MALLOC" "MODULE;ENVIRONMENT" "SOURCES;DEPS" ${ARGN})
+    if(NOT T_MODULE)
+        set(T_MODULE ${name})
     endif()
     set(test ${name}_test)
     add_executable(${test} ${T_SOURCES})
     add_dependencies(unit_tests ${test})
     set_target_properties(${test} PROPERTIES HAMSTER_DYNAMIC ${T_DYNAMIC})
-    target_link_libraries(${test} PRIVATE hamster_${T_ROOM} ${T_DEPS} ext_gtest)
+    target_link_libraries(${test} PRIVATE hamster_${T_MODULE} ${T_DEPS} ext_gtest)
     if(NOT T_OWN_MALLOC)
         target_link_libraries(${test} PRIVATE ext_malloc)
     endif()
@@ -53,9 +53,9 @@ function(hamster_fuzz name)
         return()
     endif()
     cmake_parse_arguments(F "" "SOURCE" "DEPS" ${ARGN})
-    foreach(room ${F_DEPS})
-        if(room MATCHES "${HAMSTER_UNFUZZED}")
-            message(FATAL_ERROR "${name}_fuzz would be blind: take ${room} out of HAMSTER_UNFUZZED")
+    foreach(module ${F_DEPS})
+        if(module MATCHES "${HAMSTER_UNFUZZED}")
+            message(FATAL_ERROR "${name}_fuzz would be blind: take ${module} out of HAMSTER_UNFUZZED")
         endif()
     endforeach()
     set(fuzzer ${name}_fuzz)

@@ -1,4 +1,4 @@
-# tests that are more than one room
+# tests that are more than one module
 add_subdirectory(s3_scripts/runner)
 add_subdirectory(simulation)
 add_subdirectory(bench)

@@ -1,5 +1,5 @@
 # What judges a history. Apart from the simulator, so that it has tests of its own.
-hamster_room(simulation SOURCES history.cc linearizability.cc DEPS hamster_runtime_sim)
+hamster_module(simulation SOURCES history.cc linearizability.cc DEPS hamster_runtime_sim)
 target_include_directories(hamster_simulation PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 set(runner campaign.cc corpus.cc corpus_file.cc hooks.cc hunt.cc)
 hamster_test(simulation

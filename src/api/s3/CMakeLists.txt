@@ -1,4 +1,4 @@
-hamster_room(s3
+hamster_module(s3
     SOURCES
         audit/caller.cc audit/records.cc
         auth/access_check.cc auth/acl.cc auth/auth_header.cc auth/authenticator.cc auth/authorize.cc

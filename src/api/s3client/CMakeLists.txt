@@ -1,4 +1,4 @@
-hamster_room(s3client
+hamster_module(s3client
     SOURCES responses.cc client.cc listings.cc objects.cc
     DEPS hamster_s3 hamster_http ext_pugixml)
 hamster_test(s3client SOURCES responses_test.cc client_test.cc listings_test.cc objects_test.cc)

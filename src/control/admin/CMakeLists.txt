@@ -1,4 +1,4 @@
-hamster_room(admin
+hamster_module(admin
     SOURCES
         api.cc openapi.cc request_reader.cc echoed_response.cc
         call.cc change_log.cc control_socket.cc credentials.cc dispatch.cc monitoring_handler.cc

@@ -1,4 +1,4 @@
-hamster_room(bench
+hamster_module(bench
     SOURCES
         bodies.cc connection.cc content.cc histogram.cc options.cc plan.cc process.cc
         report.cc request.cc run.cc worker.cc xml.cc

@@ -1,5 +1,5 @@
 include(${HAMSTER_ROOT}/cmake/versions.cmake)
-hamster_room(cli
+hamster_module(cli
     SOURCES
         args.cc bench_options.cc chosen_secret.cc control_client.cc document_file.cc file_watch.cc
         completion.cc help.cc key_wrappers.cc subjects.cc declared_file.cc verbs/apply.cc

@@ -1,4 +1,4 @@
-hamster_room(console
+hamster_module(console
     SOURCES
         sign_in_limiter.cc call.cc cookie.cc endpoint.cc operation.cc replies.cc s3_route.cc
         sessions.cc

@@ -1,4 +1,4 @@
-hamster_room(mcadmin
+hamster_module(mcadmin
     SOURCES
         call.cc config_line.cc endpoint.cc key_derivation_queue.cc route.cc
         people/service_accounts.cc people/groups.cc people/attachments.cc people/key_plans.cc

@@ -1,4 +1,4 @@
-hamster_room(node
+hamster_module(node
     SOURCES
         addresses.cc set_aside.cc console_server.cc data_dir.cc initial_buckets.cc bucket_folders.cc cluster_formation.cc front.cc hold.cc init.cc
         level_promise.cc node.cc recover.cc space_reserve.cc root_marks.cc saved_flags.cc sealing.cc sizes.cc stop_check.cc

@@ -1,4 +1,4 @@
-hamster_room(cluster
+hamster_module(cluster
     SOURCES
         cluster.cc
         forming/forming_policy.cc forming/empty_node_server.cc forming/discovery_server.cc forming/peer_list.cc forming/discovery.cc

@@ -1,4 +1,4 @@
-hamster_room(keys
+hamster_module(keys
     SOURCES
         key_program.cc key_ring.cc key_vault.cc vault_api.cc vault_lease.cc vault_token.cc
     DEPS hamster_http hamster_meta ext_boost_json)

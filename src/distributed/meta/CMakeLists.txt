@@ -1,4 +1,4 @@
-hamster_room(meta
+hamster_module(meta
     SOURCES
         apply/dry_run.cc apply/warm_up.cc
         apply/apply.cc apply/apply_access.cc apply/apply_bucket.cc apply/apply_bucket_setting.cc

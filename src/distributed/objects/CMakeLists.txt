@@ -1,4 +1,4 @@
-hamster_room(objects
+hamster_module(objects
     SOURCES read_ahead.cc body_memory.cc body_write.cc data_path.cc extent.cc layout_follower.cc
         layout_table.cc local_disks.cc local_shards.cc loop_state.cc pins.cc
         placing.cc read_path.cc sealed_body.cc shape.cc shard_search.cc shard_write.cc stored_source.cc

@@ -1,4 +1,4 @@
-hamster_room(placement PLAIN
+hamster_module(placement PLAIN
     SOURCES balance.cc draft.cc encoding.cc even.cc fill.cc layout.cc movement.cc profile.cc score.cc table.cc
             first_slots.cc automatic_profile.cc tolerance.cc tree.cc usable.cc vacate.cc
     DEPS hamster_erasure)

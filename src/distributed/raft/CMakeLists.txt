@@ -1,4 +1,4 @@
-hamster_room(raft
+hamster_module(raft
     SOURCES core.cc core_election.cc core_follow.cc core_lead.cc core_rollback.cc driver/catch_up.cc
             driver/cluster_clock.cc driver/driver.cc driver/driver_apply.cc driver/entry_cache.cc
             driver/messenger.cc driver/waiters.cc driver/write_queue.cc log.cc lost_log.cc peer_history.cc

@@ -1,4 +1,4 @@
-hamster_room(reconcile
+hamster_module(reconcile
     SOURCES collector.cc context.cc expected_shards.cc expirer.cc fetch_window.cc hashed_source.cc
         orphans.cc pacer.cc parity_check.cc reconciler.cc reencode.cc repairer.cc resealer.cc
         scrub.cc surplus.cc usage_counter.cc walker.cc walker_gaps.cc walker_repair.cc

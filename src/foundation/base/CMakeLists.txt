@@ -4,7 +4,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
     set_source_files_properties(hash_avx2.cc PROPERTIES COMPILE_OPTIONS -mavx2)
     set_source_files_properties(hash_avx512.cc PROPERTIES COMPILE_OPTIONS -mavx512f)
 endif()
-hamster_room(base PLAIN
+hamster_module(base PLAIN
     SOURCES address.cc advice.cc assert.cc assignments.cc bytes.cc redact_credentials.cc csv_field.cc dates.cc encoding.cc hash.cc hash_baseline.cc ${hash_wide} ids.cc
             ascii_case.cc log.cc metrics.cc time_input.cc node_names.cc recent_log.cc result.cc display_escape.cc slice_memory.cc text.cc units.cc fmt_impl.cc
     DEPS hamster_base_defaults)

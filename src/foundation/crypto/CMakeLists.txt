@@ -7,7 +7,7 @@ endif()
 # They are of use only when their loops are unrolled, so every build optimizes them.
 set_property(SOURCE ${crypto_kernels} APPEND PROPERTY COMPILE_OPTIONS -O2)
 set_source_files_properties(${crypto_kernels} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-hamster_room(crypto
+hamster_module(crypto
     SOURCES body_cipher.cc body_key.cc certificate.cc certificate_identity.cc certificate_issue.cc
             certificate_pem.cc crc.cc crc_fold.cc digest.cc gcm.cc hmac.cc
             join_token.cc key.cc key_wrapper.cc lanes.cc random.cc seal.cc secret_ring.cc

@@ -14,4 +14,4 @@ add_custom_target(schemas DEPENDS ${headers})
 
 set_source_files_properties(${sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # generated names repeat
 set(HAMSTER_WARNINGS -w)
-hamster_room(proto SOURCES ${sources} COLD ".*/(cluster|description|label|metrics|site|transfer).pb.cc" DEPS ext_protobuf)
+hamster_module(proto SOURCES ${sources} COLD ".*/(cluster|description|label|metrics|site|transfer).pb.cc" DEPS ext_protobuf)

@@ -1,4 +1,4 @@
-hamster_room(runtime
+hamster_module(runtime
     SOURCES
         asio_impl.cc beast_impl.cc framed_read.cc cross_loop_stream.cc stop.cc sync.cc task.cc waiter.cc world.cc
         real/cgroup.cc real/descriptors.cc real/disk.cc real/file.cc real/local_process.cc real/loops.cc
@@ -9,7 +9,7 @@ hamster_room(runtime
         real/tls_write_buffer.cc real/unix_socket.cc
     DEPS hamster_base ext_cares ext_openssl)
 if(BUILD_TESTING)
-    hamster_room(runtime_sim
+    hamster_module(runtime_sim
         SOURCES
             sim/connection.cc sim/disk.cc sim/disk_state.cc sim/file_state.cc sim/image.cc
             sim/drives.cc sim/mounts.cc sim/network.cc sim/scheduler.cc sim/simulator.cc sim/volume.cc

@@ -1,4 +1,4 @@
-hamster_room(declaration
+hamster_module(declaration
     SOURCES
         file.cc file_buckets.cc file_entities.cc file_rules.cc form.cc form_protos.cc form_reader.cc
         form_schema.cc form_table.cc form_writer.cc json_as_yaml.cc of_store.cc public_folders.cc

@@ -1,4 +1,4 @@
-hamster_room(feed
+hamster_module(feed
     SOURCES
         export/audit_file.cc export/backlog.cc export/destination.cc export/exporter.cc export/unsent_records.cc
         export/file_check.cc export/next_file.cc export/own_bucket.cc

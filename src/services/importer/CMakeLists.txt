@@ -1,4 +1,4 @@
-hamster_room(importer
+hamster_module(importer
     SOURCES
         bucket_checks.cc bucket_settings.cc compare_bucket.cc compare_stores.cc comparison.cc copier.cc
         copy_bucket.cc counters.cc fetch.cc fetch_parts.cc foreign_policy.cc imports.cc ledger.cc listed.cc

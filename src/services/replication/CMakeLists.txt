@@ -1,4 +1,4 @@
-hamster_room(replication
+hamster_module(replication
     SOURCES
         destination.cc hamster.cc hamster_compare.cc hamster_read_back.cc hamster_wire.cc link_connection.cc
         link_queue.cc link_result_writer.cc link_rules.cc link_sender.cc links.cc local_body.cc other_store.cc

@@ -1,4 +1,4 @@
-hamster_room(sites
+hamster_module(sites
     SOURCES
         alterations.cc bucket_queue.cc description.cc description_check.cc description_items.cc
         description_steps.cc description_sync.cc description_text.cc envelope.cc harmless.cc pairing.cc

@@ -1,4 +1,4 @@
-hamster_room(transfer
+hamster_module(transfer
     SOURCES
         context.cc fencing_token_sender.cc observed_version.cc remotes.cc throttle.cc
     COLD .

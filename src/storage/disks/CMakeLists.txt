@@ -1,4 +1,4 @@
-hamster_room(disks
+hamster_module(disks
     SOURCES disk_set.cc health_evaluator.cc probe_file.cc health_monitor.cc
         mirror/best_copy.cc mirror/fan_out.cc mirror/label_file.cc mirror/disk_quorum.cc mirror/mirrored_disk.cc
         mirror/mirrored_file.cc mirror/file_scope.cc mirror/resync.cc mirror/tree.cc mirror/log_merge.cc mirror/mirror_scrub.cc

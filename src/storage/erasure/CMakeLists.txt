@@ -6,7 +6,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
         "-mavx512f;-mavx512bw;-mgfni;-mprefer-vector-width=512")
 endif()
 set_source_files_properties(kernel_neon.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-hamster_room(erasure PLAIN
+hamster_module(erasure PLAIN
     SOURCES codec.cc combination.cc kernel_neon.cc kernel_portable.cc ${erasure_wide} matrix.cc
             stripe.cc
     DEPS hamster_base)
@@ -15,4 +15,4 @@ hamster_test(erasure PLAIN
     DEPS ext_rapidcheck)
 
 # Debian has ISA-L as a shared library only, and only tests link it: a program of its own.
-hamster_test(erasure_oracle ROOM erasure PLAIN DYNAMIC SOURCES oracle_test.cc DEPS isal ext_rapidcheck)
+hamster_test(erasure_oracle MODULE erasure PLAIN DYNAMIC SOURCES oracle_test.cc DEPS isal ext_rapidcheck)

@@ -1,4 +1,4 @@
-hamster_room(kv SOURCES
+hamster_module(kv SOURCES
     failing_store.cc cached_store.cc checked_store.cc manifest_mark.cc memory_store.cc memory_tree.cc open.cc
     rocksdb_drive.cc rocksdb_files.cc rocksdb_formats.cc rocksdb_options.cc rocksdb_store.cc row_cache.cc
     cold_reads.cc

@@ -1,4 +1,4 @@
-hamster_room(shards
+hamster_module(shards
     SOURCES appender.cc compaction.cc core.cc truncated_segments.cc directory.cc file_cache.cc index.cc index_check.cc large_lane.cc
             large_write.cc store_metrics.cc reader.cc reclaim.cc record.cc recovery.cc scan.cc segment.cc
             index_stamp.cc partition_sums.cc salvage.cc segment_list.cc space_tracker.cc store.cc trapped_space.cc unread_ranges.cc record_iterator.cc
