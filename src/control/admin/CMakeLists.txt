@@ -33,8 +33,8 @@ hamster_module(admin
         ops/transfer/link_comparison.cc
         ops/metrics.cc metrics/activity.cc metrics/disk_trend.cc metrics/history.cc metrics/metrics_recorder.cc
         metrics/status_gauges.cc metrics/totals.cc metrics/vitals.cc
-    COLD . BUT credentials|root_pairs
-    UNITS ops/declare/ ops/feed/|ops/transfer/ ops/ operation.cc
+    COLD . BUT credentials|root_key_pairs
+    UNITS ops/declare/ ops/feed/|ops/transfer/ ops/
     DEPS hamster_declaration hamster_importer hamster_cluster hamster_reconcile ext_boost_json)
 hamster_test(admin SOURCES
     ops/disks/disks_test.cc

@@ -248,7 +248,7 @@ class Export {
     sites::Description now_;
     std::set<std::string> variables_;
     std::map<std::string, std::vector<DeclaredKey>> keys_;    // by the id of the user
-    std::map<std::string, const proto::Described*> by_name_;  // by sites::unique_name()
+    std::map<std::string, const proto::Described*> by_name_;  // by unique_name()
 };
 
 }  // namespace
