@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-#include "meta/recovery/checkpoint_file.h"
+#include "meta/snapshots/checkpoint_file.h"
 #include "node/bucket_folders.h"
 #include "node/data_dir.h"
 #include "runtime/real/descriptors.h"

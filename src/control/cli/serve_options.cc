@@ -18,7 +18,7 @@
 #include "cli/key_wrappers.h"
 #include "cli/provider_fetch.h"
 #include "cli/test_settings.h"
-#include "cluster/membership/labels.h"
+#include "cluster/identity/labels.h"
 #include "http/url.h"
 #include "meta/schema/lifecycle.h"
 #include "runtime/real/network.h"

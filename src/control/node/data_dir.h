@@ -7,7 +7,7 @@
 //   cluster.secret   mode 0600; encrypts the secrets in the metadata (cluster/trust/secrets.h)
 //   node.key, node.crt, ca.crt, cluster.acquaintances
 //                    TLS credentials and the known members (cluster/trust/trust.h)
-//   cluster.epoch    the recovery epoch, after a recovery (cluster/membership/epoch.h)
+//   cluster.epoch    the recovery epoch, after a recovery (cluster/identity/epoch.h)
 //   node.told        the flags that `serve` was last given (saved_flags.h)
 //   lock             held by the process that uses the directory
 //   reserve          space that is released when the disk fills up (space_reserve.h)

@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "base/log.h"
-#include "cluster/membership/copy_files.h"
-#include "cluster/membership/epoch.h"
+#include "cluster/identity/copy_files.h"
+#include "cluster/identity/epoch.h"
 #include "cluster/membership/join.h"
 #include "cluster/trust/secrets.h"
 #include "cluster/trust/trust.h"

@@ -11,7 +11,7 @@
 #include "base/log.h"
 #include "base/reason.h"
 #include "base/units.h"
-#include "cluster/membership/copy_files.h"
+#include "cluster/identity/copy_files.h"
 #include "disks/mirror/file_scope.h"
 
 namespace hamster::node {

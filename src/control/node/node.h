@@ -80,7 +80,7 @@ struct Options {
     std::string tls_cert;                       // both or none
     std::string tls_key;
     admin::RootCredential root;
-    bool is_isolated = false;          // to test a clone: cluster/membership/copy_guard.h
+    bool is_isolated = false;          // to test a clone: cluster/identity/copy_guard.h
     bool allows_weak_root = false;     // a well-known key pair, for tests
     bool is_for_development = false;   // raises an alarm
     crypto::KeyWrappers key_wrappers;  // of master keys that are protected outside of the cluster

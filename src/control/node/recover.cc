@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/membership/epoch.h"
+#include "cluster/identity/epoch.h"
 #include "cluster/membership/survey.h"
 #include "cluster/trust/trust.h"
 #include "node/disks/open_disk.h"

@@ -9,7 +9,7 @@
 
 #include "base/advice.h"
 #include "base/log.h"
-#include "cluster/membership/epoch.h"
+#include "cluster/identity/epoch.h"
 #include "meta/recovery/sole_voter.h"
 #include "node/history/locations.h"
 #include "node/saved_flags.h"

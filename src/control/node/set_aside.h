@@ -4,7 +4,7 @@
 // never deleted, and the shards are not touched.
 //
 // These functions run before the stores are opened. "Epoch" is the recovery epoch
-// (cluster/membership/epoch.h).
+// (cluster/identity/epoch.h).
 #pragma once
 
 #include "base/result.h"

@@ -1,34 +1,37 @@
 hamster_module(cluster
     SOURCES
         cluster.cc
-        forming/forming_policy.cc forming/empty_node_server.cc forming/discovery_server.cc forming/peer_list.cc forming/discovery.cc
-        layout/disk_facts.cc layout/disk_roles.cc layout/disk_admin.cc layout/drain_plan.cc
-        layout/durability.cc layout/durability_monitor.cc
-        layout/encryption_admin.cc layout/layout_facts.cc layout/layout_controller.cc layout/layout_policy.cc
-        layout/crowding.cc layout/join_cost.cc layout/kept_shards.cc layout/layout_admin.cc layout/forecast.cc layout/redundancy_watch.cc
-        membership/duplicate_nodes.cc membership/epoch.cc membership/rejoin.cc membership/join.cc
-        membership/join_server.cc membership/cluster_controller.cc membership/cluster_controller_rejoin.cc membership/cluster_controller_admin.cc
-        membership/labels.cc membership/level_controller.cc membership/level_policy.cc membership/misconfig_detector.cc
-        membership/removal.cc
-        membership/spread.cc membership/divergence_checker.cc membership/divergence_policy.cc membership/survey.cc
-        membership/topology.cc membership/voter_policy.cc membership/wrong_cluster.cc
-        membership/rollback_detector.cc membership/rollback_file.cc membership/rollback_recovery.cc membership/own_runs.cc
-        membership/log_hash_fetcher.cc membership/copy_files.cc membership/copy_guard.cc
-        membership/remaining.cc transport/link_watch.cc
-        transport/links.cc transport/port.cc transport/roster.cc transport/address_hints.cc
-        trust/root_keys.cc trust/rotation_controller.cc trust/local_rotation.cc trust/rotation_policy.cc
-        trust/sealed_file.cc trust/secret_file.cc trust/secret_spare.cc trust/secrets.cc trust/trust.cc
-    COLD . BUT "transport/|membership/rollback_detector.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/outlook"
+        forming/discovery.cc forming/discovery_server.cc forming/empty_node_server.cc forming/forming_policy.cc
+        forming/peer_list.cc
+        identity/copy_files.cc identity/copy_guard.cc identity/epoch.cc identity/labels.cc identity/rejoin.cc
+        identity/wrong_cluster.cc
+        layout/crowding.cc layout/disk_facts.cc layout/disk_roles.cc layout/drain_plan.cc layout/durability.cc
+        layout/durability_monitor.cc layout/encryption_admin.cc layout/forecast.cc layout/join_cost.cc
+        layout/kept_shards.cc layout/layout_admin.cc layout/layout_controller.cc layout/layout_facts.cc
+        layout/layout_policy.cc layout/redundancy_watch.cc
+        membership/cluster_controller.cc membership/cluster_controller_admin.cc
+        membership/cluster_controller_rejoin.cc membership/disk_admin.cc membership/divergence_checker.cc
+        membership/divergence_policy.cc membership/duplicate_nodes.cc membership/join.cc membership/join_server.cc
+        membership/level_controller.cc membership/level_policy.cc membership/misconfig_detector.cc
+        membership/remaining.cc membership/removal.cc membership/survey.cc
+        rollback/log_hash_fetcher.cc rollback/own_runs.cc rollback/rollback_detector.cc rollback/rollback_file.cc
+        rollback/rollback_recovery.cc
+        rotation/local_rotation.cc rotation/rotation_controller.cc rotation/rotation_policy.cc
+        transport/address_hints.cc transport/link_watch.cc transport/links.cc transport/port.cc transport/roster.cc
+        trust/root_keys.cc trust/sealed_file.cc trust/secret_file.cc trust/secret_spare.cc trust/secrets.cc
+        trust/trust.cc
+        voters/spread.cc voters/topology.cc voters/voter_policy.cc
+    COLD . BUT "transport/|rollback/rollback_detector.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/forecast"
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
     SOURCES
         layout/disks_test.cc layout/durability_test.cc
         layout/layout_facts_test.cc layout/layout_controller_test.cc layout/layout_policy_test.cc
         layout/join_cost_test.cc layout/kept_shards_test.cc
-        membership/epoch_test.cc membership/labels_test.cc membership/level_policy_test.cc
-        membership/misconfig_detector_test.cc membership/divergence_policy_test.cc membership/topology_test.cc
-        membership/voter_policy_test.cc membership/rollback_file_test.cc
-        membership/copy_guard_test.cc membership/remaining_test.cc transport/address_hints_test.cc
-        trust/rotation_policy_test.cc trust/secret_file_test.cc trust/secrets_test.cc
+        identity/epoch_test.cc identity/labels_test.cc membership/level_policy_test.cc
+        membership/misconfig_detector_test.cc membership/divergence_policy_test.cc voters/topology_test.cc
+        voters/voter_policy_test.cc rollback/rollback_file_test.cc
+        identity/copy_guard_test.cc membership/remaining_test.cc transport/address_hints_test.cc
+        rotation/rotation_policy_test.cc trust/secret_file_test.cc trust/secrets_test.cc
         forming/forming_test.cc  # last: it sees found_trust(), which other tests have of their own
     DEPS ext_rapidcheck)

@@ -5,7 +5,7 @@
 
 #include "base/assert.h"
 #include "base/log.h"
-#include "cluster/membership/copy_guard.h"
+#include "cluster/identity/copy_guard.h"
 
 namespace hamster::cluster {
 

@@ -5,7 +5,7 @@
 // threads; the control loop is the one that runs Raft.
 //
 // Files under `dir`: log/ and vote (raft/log.h), and store/ or another store
-// (replica/store_dirs.h). The store has no write-ahead log of its own. It is flushed now and then,
+// (store/store_dirs.h). The store has no write-ahead log of its own. It is flushed now and then,
 // and the next start replays from the Raft log what the store lacks.
 #pragma once
 

@@ -2,9 +2,9 @@
 // failing disks.
 #include <algorithm>
 
-#include "meta/replica/group_files.h"
+#include "meta/counts/state_sum.h"
 #include "meta/replica/replica.h"
-#include "meta/replica/state_sum.h"
+#include "meta/store/group_files.h"
 #include "meta/testing/scene.h"
 #include "runtime/sync.h"
 

@@ -160,7 +160,7 @@ jobs::Step Collector::step(jobs::Job* job) {
     co_return pass_.end(jobs::Next::idle());
 }
 
-// While all clocks are behind cluster time, only commands advance it (meta/replica/stamp_clock.h),
+// While all clocks are behind cluster time, only commands advance it (meta/schema/stamp_clock.h),
 // so no grace period would end in an idle cluster. This proposes a command that changes nothing
 // else. It is also proposed periodically, because time before a restart counts for object locks
 // only as far as the log records it.

@@ -9,7 +9,7 @@
 #include "base/ascii_case.h"
 #include "base/display_escape.h"
 #include "base/encoding.h"
-#include "meta/feed/values.h"
+#include "meta/view/feed_values.h"
 #include "s3/auth/built_in_policies.h"
 
 namespace hamster::sites {

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "access/policy.h"
-#include "meta/feed/values.h"
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/view/feed_values.h"
 #include "sites/description_check.h"
 #include "sites/description_text.h"
 #include "sites/harmless.h"

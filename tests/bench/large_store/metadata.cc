@@ -3,7 +3,7 @@
 
 #include "base/assert.h"
 #include "base/hash.h"
-#include "meta/replica/state_sum.h"
+#include "meta/counts/state_sum.h"
 #include "meta/schema/keyspace.h"
 #include "parts.h"
 #include "tables.h"

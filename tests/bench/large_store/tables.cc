@@ -11,7 +11,7 @@
 #include "base/assert.h"
 #include "kv/rocksdb_files.h"
 #include "kv/rocksdb_options.h"
-#include "meta/replica/state_sum.h"
+#include "meta/counts/state_sum.h"
 
 namespace hamster::large_store {
 namespace {

@@ -28,7 +28,7 @@ struct StorePlan {
     std::vector<RowMaker> tables;  // no two overlap
     std::uint64_t places = 0;      // in each table
     std::uint64_t about_bytes = 0;
-    // The other rows. It is given the sum of those of the tables (meta/replica/state_sum.h).
+    // The other rows. It is given the sum of those of the tables (meta/counts/state_sum.h).
     std::function<Rows(std::uint64_t sum)> rest;
 };
 

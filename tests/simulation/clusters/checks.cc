@@ -5,12 +5,12 @@
 #include <set>
 
 #include "base/hash.h"
-#include "cluster/membership/spread.h"
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/spread.h"
+#include "cluster/voters/voter_policy.h"
 #include "clusters/quotas.h"
 #include "clusters/world.h"
+#include "meta/counts/state_sum.h"
 #include "meta/recovery/checkpoints.h"
-#include "meta/replica/state_sum.h"
 #include "meta/testing/recount.h"
 #include "placement/profile.h"
 

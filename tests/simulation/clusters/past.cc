@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/file_checksum.h"
-#include "cluster/membership/rollback_file.h"
+#include "cluster/rollback/rollback_file.h"
 #include "clusters/faults.h"
 #include "clusters/storage.h"
 

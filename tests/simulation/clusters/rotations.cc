@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "cluster/trust/rotation_policy.h"
+#include "cluster/rotation/rotation_policy.h"
 #include "cluster/trust/trust.h"
 #include "crypto/seal.h"
 #include "crypto/seal_contexts.h"

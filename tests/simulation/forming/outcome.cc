@@ -6,7 +6,7 @@
 #include <tuple>
 #include <vector>
 
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/voter_policy.h"
 #include "clusters/promises.h"
 #include "placement/profile.h"
 

@@ -10,7 +10,7 @@
 #include "admin/ops/status.h"
 #include "admin/ops/transfer/link_comparison.h"
 #include "admin/ops/transfer/replication.h"
-#include "cluster/membership/epoch.h"
+#include "cluster/identity/epoch.h"
 #include "node/disks/lost_disks.h"
 #include "node/disks/open_set.h"
 #include "node/recover.h"

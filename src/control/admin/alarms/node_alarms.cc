@@ -9,7 +9,7 @@
 
 #include "admin/alarms/disk_alarms.h"
 #include "base/units.h"
-#include "cluster/membership/rollback_detector.h"
+#include "cluster/rollback/rollback_detector.h"
 
 namespace hamster::admin {
 

@@ -7,7 +7,7 @@
 #include "admin/alarms/cluster_alarms.h"
 #include "admin/metrics/metrics_recorder.h"
 #include "base/node_names.h"
-#include "cluster/membership/rollback_detector.h"
+#include "cluster/rollback/rollback_detector.h"
 #include "feed/export/exporter.h"
 #include "feed/feed_consumers.h"
 

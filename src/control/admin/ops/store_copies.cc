@@ -6,7 +6,7 @@
 #include "admin/backend.h"
 #include "admin/declare.h"
 #include "base/node_names.h"
-#include "cluster/membership/copy_guard.h"
+#include "cluster/identity/copy_guard.h"
 #include "feed/export/unsent_records.h"
 #include "meta/schema/feed.h"
 #include "meta/view/fencing_tokens.h"

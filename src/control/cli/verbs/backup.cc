@@ -15,7 +15,7 @@
 #include "cli/control_client.h"
 #include "cli/progress.h"
 #include "cli/verbs.h"
-#include "meta/recovery/checkpoint_file.h"
+#include "meta/snapshots/checkpoint_file.h"
 #include "runtime/real/loops.h"
 
 namespace hamster::cli {

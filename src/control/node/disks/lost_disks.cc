@@ -6,7 +6,7 @@
 
 #include "base/ascii_case.h"
 #include "base/reason.h"
-#include "cluster/membership/copy_files.h"
+#include "cluster/identity/copy_files.h"
 #include "cluster/trust/trust.h"
 #include "disks/mirror/label_file.h"
 #include "node/disks/open_set.h"

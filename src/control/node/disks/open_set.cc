@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "meta/recovery/checkpoint_file.h"
-#include "meta/tables/table_copies.h"
+#include "meta/snapshots/checkpoint_file.h"
+#include "meta/snapshots/table_copies.h"
 
 namespace hamster::node {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "meta/group.h"
-#include "meta/replica/store_dirs.h"
+#include "meta/store/store_dirs.h"
 #include "node/data_dir.h"
 
 namespace hamster::node {

@@ -6,7 +6,7 @@
 #include "base/log.h"
 #include "base/units.h"
 #include "disks/set/former_disks.h"
-#include "meta/recovery/second_histories.h"
+#include "meta/view/second_histories.h"
 #include "node/disks/open_disk.h"
 
 namespace hamster::node {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "meta/recovery/second_histories.h"
 #include "meta/schema/feed.h"
+#include "meta/view/second_histories.h"
 #include "node/service.h"
 #include "runtime/sim/volume.h"
 

@@ -15,9 +15,9 @@
 
 #include "base/encoding.h"
 #include "meta/apply/apply.h"
-#include "meta/replica/state_sum.h"
-#include "meta/replica/store_dirs.h"
+#include "meta/counts/state_sum.h"
 #include "meta/schema/keyspace.h"
+#include "meta/store/store_dirs.h"
 #include "meta/view/feed.h"
 #include "node/node.h"
 #include "runtime/sim/simulator.h"

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "base/disk_id.h"
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/voter_policy.h"
 #include "proto/cluster.pb.h"
 
 namespace hamster::cluster {

@@ -17,7 +17,7 @@
 
 #include "cluster/host.h"
 #include "cluster/layout/durability.h"
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/voter_policy.h"
 #include "jobs/runner.h"
 #include "meta/replica/replica.h"
 #include "meta/schema/weekly_schedule.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/voter_policy.h"
 
 namespace hamster::cluster {
 

@@ -17,7 +17,7 @@
 
 #include "base/result.h"
 #include "cluster/layout/layout_facts.h"
-#include "cluster/membership/topology.h"
+#include "cluster/voters/topology.h"
 #include "jobs/runner.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"

@@ -6,8 +6,8 @@
 #include <functional>
 #include <utility>
 
-#include "cluster/layout/disk_admin.h"
 #include "cluster/layout/disk_facts.h"
+#include "cluster/membership/disk_admin.h"
 #include "meta/testing/disk_commands.h"
 #include "meta/testing/scene.h"
 #include "objects/shard_write.h"

@@ -15,7 +15,7 @@
 
 #include "base/result.h"
 #include "cluster/layout/layout_policy.h"
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/voter_policy.h"
 #include "meta/counts/blob_census.h"
 #include "meta/schema/disks.h"
 #include "meta/view/view.h"

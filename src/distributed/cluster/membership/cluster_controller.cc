@@ -10,7 +10,7 @@
 #include "base/reached.h"
 #include "cluster/layout/disk_facts.h"
 #include "cluster/layout/kept_shards.h"
-#include "cluster/membership/topology.h"
+#include "cluster/voters/topology.h"
 
 namespace hamster::cluster {
 

@@ -1,8 +1,8 @@
 // Runs the jobs that manage the cluster, and serves `status`, `can-stop`, `transfer-leadership` and
 // `remove`. Every node keeps its own row in the metadata up to date. The leader polls the health of
 // every member each second, and changes the Raft configuration, one node at a time, as
-// voter_policy.h decides. The class also owns the controllers for layout, durability and format
-// level, which use the same health reports. Use it only on the control loop.
+// voters/voter_policy.h decides. The class also owns the controllers for layout, durability and
+// format level, which use the same health reports. Use it only on the control loop.
 #pragma once
 
 #include <cstdint>
@@ -14,18 +14,18 @@
 
 #include "base/result.h"
 #include "cluster/host.h"
-#include "cluster/layout/disk_admin.h"
 #include "cluster/layout/durability_monitor.h"
 #include "cluster/layout/layout_controller.h"
+#include "cluster/membership/disk_admin.h"
 #include "cluster/membership/divergence_checker.h"
 #include "cluster/membership/level_controller.h"
 #include "cluster/membership/misconfig_detector.h"
 #include "cluster/membership/removal.h"
-#include "cluster/membership/topology.h"
-#include "cluster/membership/voter_policy.h"
 #include "cluster/transport/link_watch.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
+#include "cluster/voters/topology.h"
+#include "cluster/voters/voter_policy.h"
 #include "jobs/runner.h"
 #include "meta/replica/replica.h"
 #include "proto/cluster.pb.h"

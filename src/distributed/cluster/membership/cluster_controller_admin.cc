@@ -8,8 +8,8 @@
 #include "base/units.h"
 #include "cluster/membership/cluster_controller.h"
 #include "cluster/membership/remaining.h"
-#include "cluster/membership/topology.h"
-#include "cluster/trust/rotation_policy.h"
+#include "cluster/rotation/rotation_policy.h"
+#include "cluster/voters/topology.h"
 
 namespace hamster::cluster {
 

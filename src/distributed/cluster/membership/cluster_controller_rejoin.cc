@@ -1,4 +1,5 @@
-// The part of `ClusterController` that readmits a node which has lost its metadata; see rejoin.h.
+// The part of `ClusterController` that readmits a node which has lost its metadata; see
+// identity/rejoin.h.
 #include <utility>
 
 #include "base/log.h"

@@ -7,7 +7,7 @@
 
 #include "base/address.h"
 #include "base/log.h"
-#include "cluster/membership/copy_guard.h"
+#include "cluster/identity/copy_guard.h"
 #include "cluster/trust/trust.h"
 #include "meta/schema/disks.h"
 #include "meta/schema/node_rules.h"

@@ -44,7 +44,7 @@ class JoinServer {
     // Sets the handler for discovery requests of peers (discovery.h). Call it before serve().
     using AnswerPeer = std::function<runtime::Task<proto::JoinReply>(proto::PeerMessage)>;
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }
-    // A node that joins a copy of a cluster inherits that state; see copy_guard.h.
+    // A node that joins a copy of a cluster inherits that state; see identity/copy_guard.h.
     void pass_on(const CopyGuard* guard) { copy_guard_ = guard; }
     void pass_on_like_minio() { is_like_minio_ = true; }
     // Serves one connection: reads the request, responds, and closes.

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <memory>
 
-#include "cluster/membership/wrong_cluster.h"
+#include "cluster/identity/wrong_cluster.h"
 #include "cluster/trust/root_keys.h"
 
 namespace hamster::cluster {

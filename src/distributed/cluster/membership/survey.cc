@@ -3,8 +3,8 @@
 #include <set>
 #include <utility>
 
-#include "cluster/membership/copy_files.h"
-#include "cluster/membership/copy_guard.h"
+#include "cluster/identity/copy_files.h"
+#include "cluster/identity/copy_guard.h"
 #include "cluster/transport/links.h"
 #include "cluster/transport/roster.h"
 #include "runtime/sync.h"

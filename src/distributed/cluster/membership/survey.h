@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/membership/epoch.h"
+#include "cluster/identity/epoch.h"
 #include "cluster/trust/trust.h"
 
 namespace hamster::cluster {

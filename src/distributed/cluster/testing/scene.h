@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/encoding.h"
-#include "cluster/membership/voter_policy.h"
+#include "cluster/voters/voter_policy.h"
 
 namespace hamster::cluster::testing {
 

@@ -11,7 +11,7 @@
 #include "base/planted.h"
 #include "base/reached.h"
 #include "base/reason.h"
-#include "cluster/membership/copy_guard.h"
+#include "cluster/identity/copy_guard.h"
 #include "objects/peers/shard_server.h"
 #include "rpc/frame.h"
 #include "wal/wal.h"

@@ -17,8 +17,8 @@
 
 #include "base/ids.h"
 #include "base/metrics.h"
-#include "cluster/membership/rejoin.h"
-#include "cluster/membership/wrong_cluster.h"
+#include "cluster/identity/rejoin.h"
+#include "cluster/identity/wrong_cluster.h"
 #include "cluster/transport/address_hints.h"
 #include "cluster/transport/roster.h"
 #include "cluster/trust/trust.h"

@@ -8,7 +8,6 @@
 #include "base/planted.h"
 #include "meta/apply/disk_rows.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/txn.h"
 #include "meta/feed/append.h"
 #include "meta/feed/command_record.h"
 #include "meta/feed/moves.h"
@@ -26,6 +25,7 @@
 #include "meta/transfer/site_guard.h"
 #include "meta/transfer/site_settings.h"
 #include "meta/transfer/withheld.h"
+#include "meta/txn/txn.h"
 #include "proto/raft.pb.h"
 #include "raft/core.h"
 

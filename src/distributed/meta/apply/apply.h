@@ -11,7 +11,7 @@
 #include "base/ids.h"
 #include "base/result.h"
 #include "kv/store.h"
-#include "meta/apply/staging.h"
+#include "meta/txn/staging.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::meta {

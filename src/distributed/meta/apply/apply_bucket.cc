@@ -3,10 +3,10 @@
 
 #include "base/assert.h"
 #include "base/encoding.h"
-#include "meta/apply/bypasses.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/references.h"
-#include "meta/apply/usage_counts.h"
+#include "meta/blobs/references.h"
+#include "meta/buckets/bypasses.h"
+#include "meta/buckets/usage_counts.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"

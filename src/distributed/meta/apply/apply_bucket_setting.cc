@@ -1,6 +1,6 @@
 // Settings of buckets: one row each, while somebody has set it.
-#include "meta/apply/expiry_schedule.h"
 #include "meta/apply/handlers.h"
+#include "meta/buckets/expiry_schedule.h"
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"

@@ -2,7 +2,7 @@
 // admits only one node.
 #include "crypto/certificate.h"
 #include "meta/apply/handlers.h"
-#include "meta/counts/blob_counts.h"
+#include "meta/blobs/blob_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"

@@ -4,7 +4,7 @@
 
 #include "meta/apply/disk_rows.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/layout_rows.h"
+#include "meta/blobs/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"

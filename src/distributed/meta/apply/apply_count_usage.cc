@@ -3,13 +3,14 @@
 //
 // That count has two stages, each in the order of the bucket ids. First every bucket is added to
 // its owner's sum, which costs the same for any bucket. Then the versions of buckets with
-// versioning are read, for their delete markers and locks. Writes go on meanwhile: usage_counts.h.
+// versioning are read, for their delete markers and locks. Writes go on meanwhile:
+// buckets/usage_counts.h.
 #include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "meta/apply/handlers.h"
-#include "meta/apply/usage_counts.h"
+#include "meta/buckets/usage_counts.h"
 #include "meta/schema/level.h"
 
 namespace hamster::meta {

@@ -3,7 +3,7 @@
 
 #include "base/encoding.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/usage_counts.h"
+#include "meta/buckets/usage_counts.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/lifecycle.h"

@@ -1,7 +1,8 @@
-// Applies Expire: checks the keys that are due (expiry_schedule.h), and removes what the lifecycle
-// rules end. Each check uses the rules and versions as they are now, so it does not matter how
-// often a key is checked. A locked version stays, and so does one that replication has not copied
-// yet. A site that has stepped down ends no version, and a second site fewer (site_expiry.h).
+// Applies Expire: checks the keys that are due (buckets/expiry_schedule.h), and removes what the
+// lifecycle rules end. Each check uses the rules and versions as they are now, so it does not
+// matter how often a key is checked. A locked version stays, and so does one that replication has
+// not copied yet. A site that has stepped down ends no version, and a second site fewer
+// (site_expiry.h).
 //
 // A check ("look") reads the rows as they were before the command, so each key is checked at most
 // once in a command. A check that does not finish leaves a row that says where to go on.
@@ -14,9 +15,10 @@
 #include <vector>
 
 #include "base/planted.h"
-#include "meta/apply/expiry_schedule.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/key_versions.h"
+#include "meta/buckets/expiry_schedule.h"
+#include "meta/buckets/key_versions.h"
+#include "meta/buckets/replication_queue.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
@@ -24,7 +26,6 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/replication_queue.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/site_expiry.h"
 #include "meta/transfer/site_settings.h"

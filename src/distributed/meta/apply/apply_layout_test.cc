@@ -1,7 +1,7 @@
 #include <functional>
 
-#include "meta/apply/txn.h"
 #include "meta/testing/layout_scene.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 namespace {

@@ -4,9 +4,9 @@
 #include <set>
 #include <utility>
 
-#include "meta/apply/blob_rows.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/layout_rows.h"
+#include "meta/blobs/blob_rows.h"
+#include "meta/blobs/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
 

@@ -1,17 +1,17 @@
 // Applies the commands that put, delete and tag objects. Conditions such as If-Match are decided
 // here, in the order of the log, so of two racing requests only one wins.
 #include "base/assert.h"
-#include "meta/apply/bypasses.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/key_versions.h"
-#include "meta/apply/references.h"
-#include "meta/feed/values.h"
+#include "meta/blobs/references.h"
+#include "meta/buckets/bypasses.h"
+#include "meta/buckets/key_versions.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/version_mark.h"
 #include "meta/transfer/foreign.h"
+#include "meta/view/feed_values.h"
 #include "meta/view/forced_delete.h"
 
 namespace hamster::meta {

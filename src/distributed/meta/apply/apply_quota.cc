@@ -7,7 +7,7 @@
 
 #include "base/planted.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/usage_counts.h"
+#include "meta/buckets/usage_counts.h"
 #include "meta/schema/level.h"
 #include "meta/transfer/site_settings.h"
 

@@ -2,10 +2,10 @@
 #include <utility>
 
 #include "base/planted.h"
-#include "meta/apply/blob_rows.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/layout_rows.h"
-#include "meta/apply/new_blob.h"
+#include "meta/blobs/blob_rows.h"
+#include "meta/blobs/layout_rows.h"
+#include "meta/blobs/new_blob.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/layout.h"
 #include "meta/schema/level.h"

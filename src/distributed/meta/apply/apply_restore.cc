@@ -6,8 +6,8 @@
 
 #include "base/encoding.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/key_versions.h"
-#include "meta/apply/references.h"
+#include "meta/blobs/references.h"
+#include "meta/buckets/key_versions.h"
 #include "meta/feed/append.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"

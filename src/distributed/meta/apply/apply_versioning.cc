@@ -2,9 +2,9 @@
 // hold on a version.
 #include <algorithm>
 
-#include "meta/apply/bypasses.h"
 #include "meta/apply/handlers.h"
-#include "meta/apply/key_versions.h"
+#include "meta/buckets/bypasses.h"
+#include "meta/buckets/key_versions.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/object_lock.h"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "meta/apply/handlers.h"
-#include "meta/apply/layout_rows.h"
+#include "meta/blobs/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "placement/layout.h"

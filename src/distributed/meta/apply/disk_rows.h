@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "meta/apply/txn.h"
 #include "meta/schema/disks.h"
+#include "meta/txn/txn.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::meta {

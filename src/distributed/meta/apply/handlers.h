@@ -12,7 +12,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/apply/txn.h"
+#include "meta/txn/txn.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::meta {

@@ -5,7 +5,7 @@
 #include <csignal>
 #include <cstdlib>
 
-#include "meta/replica/row_check.h"
+#include "meta/store/row_check.h"
 #include "meta/testing/feed_replay.h"
 #include "meta/testing/odd_commands.h"
 #include "meta/testing/row_rules.h"

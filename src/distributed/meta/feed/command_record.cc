@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "meta/apply/disk_rows.h"
-#include "meta/feed/values.h"
 #include "meta/schema/keyspace.h"
+#include "meta/view/feed_values.h"
 
 namespace hamster::meta {
 

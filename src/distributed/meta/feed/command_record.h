@@ -1,10 +1,10 @@
 // Builds the change feed record of a command that changes a bucket, a user or the cluster. Object
-// versions get their records in apply/key_versions.h. Only names and values that are explicitly
+// versions get their records in buckets/key_versions.h. Only names and values that are explicitly
 // listed in the implementation are copied, so no secret in a command reaches the feed. Private to
 // apply, the Raft state machine.
 #pragma once
 
-#include "meta/apply/txn.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 

@@ -6,10 +6,10 @@
 
 #include "base/encoding.h"
 #include "meta/feed/append.h"
-#include "meta/feed/values.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
+#include "meta/view/feed_values.h"
 
 namespace hamster::meta {
 

@@ -5,7 +5,7 @@
 // machine.
 #pragma once
 
-#include "meta/apply/txn.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 

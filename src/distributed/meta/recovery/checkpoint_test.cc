@@ -1,7 +1,7 @@
 // The file of a checkpoint: its exact bytes, and that no damage passes.
 #include <algorithm>
 
-#include "meta/recovery/checkpoint_file.h"
+#include "meta/snapshots/checkpoint_file.h"
 #include "meta/testing/scene.h"
 
 namespace hamster::meta::checkpoint_test {

@@ -18,8 +18,8 @@
 #include <vector>
 
 #include "meta/group.h"
-#include "meta/recovery/checkpoint_file.h"
-#include "meta/tables/table_copies.h"
+#include "meta/snapshots/checkpoint_file.h"
+#include "meta/snapshots/table_copies.h"
 #include "raft/log.h"
 
 namespace hamster::meta {

@@ -7,8 +7,8 @@
 #include "kv/failing_store.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/recovery/sole_voter.h"
-#include "meta/replica/log_anchor.h"
 #include "meta/replica/replica.h"
+#include "meta/store/log_anchor.h"
 #include "meta/testing/scene.h"
 #include "raft/vote.h"
 

@@ -7,7 +7,7 @@
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/recovery/starting_points.h"
-#include "meta/replica/row_check.h"
+#include "meta/store/row_check.h"
 #include "raft/lost_log.h"
 #include "wal/retrying_read.h"
 #include "wal/salvage.h"

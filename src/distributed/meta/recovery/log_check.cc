@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/log.h"
-#include "meta/replica/log_anchor.h"
-#include "meta/replica/store_dirs.h"
+#include "meta/store/log_anchor.h"
+#include "meta/store/store_dirs.h"
 #include "raft/lost_log.h"
 
 namespace hamster::meta {

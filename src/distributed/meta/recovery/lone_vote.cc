@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 #include "meta/recovery/log_salvage.h"
-#include "meta/replica/log_anchor.h"
+#include "meta/store/log_anchor.h"
 #include "raft/vote.h"
 
 namespace hamster::meta {

@@ -6,7 +6,7 @@
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoints.h"
 #include "meta/recovery/starting_points.h"
-#include "meta/replica/log_anchor.h"
+#include "meta/store/log_anchor.h"
 #include "raft/lost_log.h"
 
 namespace hamster::meta {

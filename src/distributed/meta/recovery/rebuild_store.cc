@@ -12,8 +12,8 @@
 #include "meta/recovery/lone_vote.h"
 #include "meta/recovery/lost_store.h"
 #include "meta/recovery/restore_older.h"
-#include "meta/replica/log_anchor.h"
-#include "meta/replica/row_check.h"
+#include "meta/store/log_anchor.h"
+#include "meta/store/row_check.h"
 
 namespace hamster::meta {
 

@@ -1,12 +1,12 @@
 // Opens the metadata at the start of a node, and handles a damaged store. If other nodes vote, the
-// store will be replaced by a snapshot from them (open_without_store.cc). A sole voter rebuilds its
-// store from a checkpoint and the Raft log, if these hold everything that was acknowledged. Runs on
-// the control loop (the node's Raft thread).
+// store will be replaced by a snapshot from them (store/open_without_store.cc). A sole voter
+// rebuilds its store from a checkpoint and the Raft log, if these hold everything that was
+// acknowledged. Runs on the control loop (the node's Raft thread).
 #pragma once
 
 #include <string>
 
-#include "meta/replica/group_files.h"
+#include "meta/store/group_files.h"
 
 namespace hamster::meta {
 

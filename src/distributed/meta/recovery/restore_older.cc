@@ -10,8 +10,8 @@
 #include "meta/recovery/log_salvage.h"
 #include "meta/recovery/lone_vote.h"
 #include "meta/recovery/lost_store.h"
-#include "meta/replica/log_anchor.h"
-#include "meta/replica/store_dirs.h"
+#include "meta/store/log_anchor.h"
+#include "meta/store/store_dirs.h"
 #include "wal/retrying_read.h"
 
 namespace hamster::meta {

@@ -1,5 +1,5 @@
 // A node alone that has lost some of its metadata goes on with what is left, or with a backup.
-#include "meta/replica/log_anchor.h"
+#include "meta/store/log_anchor.h"
 #include "meta/testing/repair_scene.h"
 #include "raft/vote.h"
 

@@ -7,11 +7,11 @@
 #include "base/advice.h"
 #include "base/file_checksum.h"
 #include "meta/apply/apply.h"
-#include "meta/recovery/checkpoint_file.h"
 #include "meta/recovery/log_salvage.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/schema/keyspace.h"
-#include "meta/tables/table_copies.h"
+#include "meta/snapshots/checkpoint_file.h"
+#include "meta/snapshots/table_copies.h"
 #include "meta/view/view.h"
 #include "wal/retrying_read.h"
 

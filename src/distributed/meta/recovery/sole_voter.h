@@ -11,7 +11,7 @@
 #include <string>
 
 #include "meta/group.h"
-#include "meta/replica/group_files.h"
+#include "meta/store/group_files.h"
 #include "raft/core.h"
 
 namespace hamster::meta {

@@ -5,8 +5,8 @@
 #include "base/log.h"
 #include "meta/apply/apply.h"
 #include "meta/recovery/checkpoints.h"
-#include "meta/replica/group_files.h"
-#include "meta/replica/row_check.h"
+#include "meta/store/group_files.h"
+#include "meta/store/row_check.h"
 
 namespace hamster::meta {
 

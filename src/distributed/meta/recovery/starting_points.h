@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "meta/group.h"
-#include "meta/replica/store_dirs.h"
+#include "meta/store/store_dirs.h"
 #include "raft/core.h"
 #include "raft/log.h"
 

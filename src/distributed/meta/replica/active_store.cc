@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "meta/replica/log_anchor.h"
+#include "meta/store/log_anchor.h"
 
 namespace hamster::meta {
 

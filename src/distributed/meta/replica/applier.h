@@ -17,11 +17,11 @@
 #include <vector>
 
 #include "base/metrics.h"
-#include "meta/apply/staging.h"
 #include "meta/counts/blob_census.h"
 #include "meta/replica/flusher.h"
 #include "meta/replica/replica_clock.h"
 #include "meta/replica/state_checksums.h"
+#include "meta/txn/staging.h"
 
 namespace hamster::meta {
 

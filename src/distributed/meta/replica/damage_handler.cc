@@ -6,8 +6,8 @@
 #include "base/log.h"
 #include "jobs/backoff.h"
 #include "meta/recovery/rebuild_store.h"
-#include "meta/replica/group_files.h"
-#include "meta/replica/row_check.h"
+#include "meta/store/group_files.h"
+#include "meta/store/row_check.h"
 
 namespace hamster::meta {
 

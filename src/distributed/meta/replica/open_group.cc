@@ -11,10 +11,10 @@
 #include "meta/recovery/rebuild_store.h"
 #include "meta/recovery/restore_older.h"
 #include "meta/recovery/sole_voter.h"
-#include "meta/replica/group_files.h"
-#include "meta/replica/log_anchor.h"
 #include "meta/replica/replica_impl.h"
 #include "meta/schema/keyspace.h"
+#include "meta/store/group_files.h"
+#include "meta/store/log_anchor.h"
 #include "raft/lost_log.h"
 
 namespace hamster::meta {

@@ -15,7 +15,7 @@
 
 #include "base/ids.h"
 #include "meta/group.h"
-#include "meta/recovery/checkpoint_file.h"
+#include "meta/snapshots/checkpoint_file.h"
 #include "proto/raft.pb.h"
 #include "raft/driver/driver.h"
 
@@ -70,8 +70,8 @@ class Replica : public Group {
     // BlobCensus::save(), if the store is sound.
     virtual Result<void> save_census() = 0;
 
-    // The checksum of the state (state_sum.h) after the latest entry. sum() returns nullopt if it
-    // is unknown, or the replica is in doubt.
+    // The checksum of the state (counts/state_sum.h) after the latest entry. sum() returns nullopt
+    // if it is unknown, or the replica is in doubt.
     struct IndexedChecksum {
         raft::LogIndex index;
         std::uint64_t sum = 0;

@@ -1,8 +1,8 @@
 // The two clocks of a metadata replica. Cluster time gives commands their timestamps ("stamps",
-// stamp_clock.h). Lock time decides when object locks expire, and does not follow a wall clock that
-// jumps ahead (lock_clock.h). Both are learned from applied entries and from the leader, and lock
-// time also from the previous run (lock_time_file.h). Neither ever goes back. Runs on the control
-// loop (the node's Raft thread); the const methods may be called on any thread.
+// schema/stamp_clock.h). Lock time decides when object locks expire, and does not follow a wall
+// clock that jumps ahead (lock_clock.h). Both are learned from applied entries and from the leader,
+// and lock time also from the previous run (lock_time_file.h). Neither ever goes back. Runs on the
+// control loop (the node's Raft thread); the const methods may be called on any thread.
 #pragma once
 
 #include <atomic>
@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "meta/replica/replica_context.h"
-#include "meta/replica/stamp_clock.h"
 #include "meta/schema/lock_clock.h"
+#include "meta/schema/stamp_clock.h"
 #include "proto/raft.pb.h"
 
 namespace hamster::meta {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/log.h"
-#include "meta/tables/table_files.h"
+#include "meta/snapshots/table_files.h"
 
 namespace hamster::meta {
 

@@ -5,7 +5,7 @@
 #include "base/assert.h"
 #include "base/log.h"
 #include "meta/apply/apply.h"
-#include "meta/replica/group_files.h"
+#include "meta/store/group_files.h"
 
 namespace hamster::meta {
 

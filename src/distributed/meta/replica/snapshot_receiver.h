@@ -8,7 +8,7 @@
 #include <string>
 
 #include "meta/replica/applier.h"
-#include "meta/replica/snapshot.h"
+#include "meta/snapshots/snapshot.h"
 
 namespace hamster::meta {
 

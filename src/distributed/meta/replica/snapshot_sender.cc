@@ -6,8 +6,8 @@
 #include "base/log.h"
 #include "jobs/backoff.h"
 #include "meta/replica/replica.h"
-#include "meta/replica/snapshot_part_reader.h"
-#include "meta/tables/table_transfer.h"
+#include "meta/snapshots/snapshot_part_reader.h"
+#include "meta/snapshots/table_transfer.h"
 
 namespace hamster::meta {
 

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "meta/replica/active_store.h"
-#include "meta/replica/snapshot.h"
+#include "meta/snapshots/snapshot.h"
 
 namespace hamster::meta {
 

@@ -1,5 +1,5 @@
-// Keeps the checksums of this replica's state (state_sum.h) after its latest log entries. The
-// leader compares them with those of the other replicas, to detect one that has diverged. A
+// Keeps the checksums of this replica's state (counts/state_sum.h) after its latest log entries.
+// The leader compares them with those of the other replicas, to detect one that has diverged. A
 // checksum is reported only if it covers every row. Runs on the control loop (the node's Raft
 // thread).
 #pragma once
@@ -7,10 +7,10 @@
 #include <memory>
 #include <optional>
 
+#include "meta/counts/state_sum.h"
 #include "meta/replica/active_store.h"
 #include "meta/replica/damage_handler.h"
 #include "meta/replica/replica.h"
-#include "meta/replica/state_sum.h"
 
 namespace hamster::meta {
 

@@ -1,7 +1,7 @@
 #include "meta/schema/held_buckets.h"
 
-#include "meta/apply/expiry_schedule.h"
 #include "meta/apply/handlers.h"
+#include "meta/buckets/expiry_schedule.h"
 #include "meta/schema/keyspace.h"
 
 namespace hamster::meta {

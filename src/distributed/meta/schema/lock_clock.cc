@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "meta/replica/stamp_clock.h"
+#include "meta/schema/stamp_clock.h"
 
 namespace hamster::meta {
 

@@ -7,10 +7,10 @@
 #include <map>
 #include <string>
 
-#include "meta/feed/values.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/origin.h"
 #include "meta/view/feed.h"
+#include "meta/view/feed_values.h"
 
 namespace hamster::meta::testing {
 

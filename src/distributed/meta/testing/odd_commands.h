@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "meta/replica/stamp_clock.h"
 #include "meta/schema/quota.h"
+#include "meta/schema/stamp_clock.h"
 #include "meta/testing/disk_commands.h"
 #include "meta/testing/feed_commands.h"
 #include "meta/testing/restore_commands.h"

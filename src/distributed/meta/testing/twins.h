@@ -13,7 +13,7 @@
 #include "kv/store.h"
 #include "meta/apply/apply.h"
 #include "meta/apply/warm_up.h"
-#include "meta/replica/state_sum.h"
+#include "meta/counts/state_sum.h"
 #include "meta/schema/keyspace.h"
 #include "raft/log.h"
 #include "runtime/prng.h"

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "base/planted.h"
-#include "meta/feed/values.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/object_lock.h"
@@ -11,6 +10,7 @@
 #include "meta/transfer/freshness.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/withheld.h"
+#include "meta/view/feed_values.h"
 
 namespace hamster::meta {
 

@@ -5,8 +5,7 @@
 #include <utility>
 
 #include "base/reached.h"
-#include "meta/apply/bypasses.h"
-#include "meta/feed/values.h"
+#include "meta/buckets/bypasses.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
@@ -16,6 +15,7 @@
 #include "meta/transfer/freshness.h"
 #include "meta/transfer/from_site.h"
 #include "meta/transfer/site_order.h"
+#include "meta/view/feed_values.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {

@@ -8,7 +8,7 @@
 
 #include <string>
 
-#include "meta/apply/key_versions.h"
+#include "meta/buckets/key_versions.h"
 #include "meta/transfer/freshness.h"
 
 namespace hamster::meta {

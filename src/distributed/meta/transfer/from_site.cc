@@ -2,13 +2,13 @@
 
 #include <utility>
 
-#include "meta/feed/values.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/withheld.h"
+#include "meta/view/feed_values.h"
 
 namespace hamster::meta {
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "meta/apply/expiry_schedule.h"
+#include "meta/buckets/expiry_schedule.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/replication.h"
 #include "meta/transfer/remotes.h"

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/apply/key_versions.h"
-#include "meta/apply/references.h"
+#include "meta/blobs/references.h"
+#include "meta/buckets/key_versions.h"
+#include "meta/buckets/replication_queue.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/restore.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/replication_queue.h"
 #include "meta/transfer/site.h"
 #include "meta/view/view.h"
 #include "proto/site.pb.h"

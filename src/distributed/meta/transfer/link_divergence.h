@@ -9,8 +9,8 @@
 #include <string>
 
 #include "meta/apply/handlers.h"
-#include "meta/apply/txn.h"
 #include "meta/schema/keyspace.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 

@@ -5,7 +5,8 @@
 #include <utility>
 
 #include "base/encoding.h"
-#include "meta/apply/expiry_schedule.h"
+#include "meta/buckets/expiry_schedule.h"
+#include "meta/buckets/replication_queue.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
@@ -13,7 +14,6 @@
 #include "meta/schema/replication.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/link_divergence.h"
-#include "meta/transfer/replication_queue.h"
 #include "meta/view/version_walk.h"
 
 namespace hamster::meta {

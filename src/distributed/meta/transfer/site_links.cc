@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/apply/expiry_schedule.h"
+#include "meta/buckets/expiry_schedule.h"
+#include "meta/buckets/replication_queue.h"
 #include "meta/schema/site_versions.h"
 #include "meta/transfer/links.h"
-#include "meta/transfer/replication_queue.h"
 #include "meta/transfer/site.h"
 
 namespace hamster::meta {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "meta/apply/usage_counts.h"
+#include "meta/buckets/usage_counts.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site_settings.h"
 #include "meta/transfer/changed_buckets.h"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "crypto/digest.h"
-#include "meta/feed/values.h"
 #include "meta/schema/site_versions.h"
+#include "meta/view/feed_values.h"
 #include "meta/view/site.h"
 #include "meta/view/site_settings.h"
 #include "meta/view/view_rows.h"

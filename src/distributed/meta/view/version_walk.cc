@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "meta/apply/txn.h"
+#include "meta/txn/txn.h"
 #include "meta/view/outline.h"
 
 namespace hamster::meta {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "iam/keys.h"
-#include "meta/apply/txn.h"
 #include "meta/testing/scene.h"
+#include "meta/txn/txn.h"
 #include "meta/view/site_settings.h"
 #include "s3/auth/rights.h"
 #include "sites/description.h"

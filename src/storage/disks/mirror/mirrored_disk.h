@@ -9,7 +9,7 @@
 
 namespace hamster::disks {
 
-// This file records its own inode, to detect a copied node (cluster/membership/copy_files.h). The
+// This file records its own inode, to detect a copied node (cluster/identity/copy_files.h). The
 // inode differs from disk to disk, so inode() returns a substitute that the set record holds.
 inline constexpr std::string_view kBirthOfNode = "disk.birth";
 

@@ -6,8 +6,8 @@
 
 #include "base/ascii_case.h"
 #include "base/encoding.h"
-#include "meta/feed/values.h"
 #include "meta/schema/origin.h"
+#include "meta/view/feed_values.h"
 #include "s3/front/operations.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/encryption.h"

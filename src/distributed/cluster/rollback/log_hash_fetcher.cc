@@ -1,0 +1,90 @@
+#include "cluster/rollback/log_hash_fetcher.h"
+
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "raft/log_hashes.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kChainsWithin = std::chrono::seconds(2);
+constexpr runtime::Micros kAskForChainsAgain = std::chrono::seconds(5);
+// Rounds, a second apart, that a check waits for a silent voter. It may be starting, too; but if it
+// is dead, the node that asks may be needed for a majority.
+constexpr int kRoundsForSilentVoter = 5;
+
+bool ends_gap(const proto::ChainRun& run, const proto::ChainsRequest& gap) {
+    return run.first() < gap.index() &&
+           std::cmp_equal(run.chains_size(), gap.index() - run.first() + 1) &&
+           *run.chains().rbegin() == gap.chain();
+}
+
+}  // namespace
+
+void LogHashFetcher::start(jobs::Group* jobs) {
+    links_->answer(kLogHashes,
+                   [this](NodeId, std::string payload) { return answer(std::move(payload)); });
+    job_ = jobs->add({.name = "witness-chains", .is_chore = true, .step = [this](jobs::Job* job) {
+                          return fetch(job);
+                      }});
+}
+
+jobs::Step LogHashFetcher::fetch(jobs::Job* job) {
+    co_await chains()->remove_unneeded();
+    const auto found = co_await chains()->find_gap();
+    if (!found) {
+        open_gap_ = 0;
+        silent_rounds_ = 0;
+        co_return jobs::Next::idle();
+    }
+    const proto::ChainsRequest& gap = *found;
+    const std::set<NodeId> voters = replica_->driver().core().members().voters;
+    bool is_one_silent = false;
+    for (const NodeId& voter : voters) {
+        if (voter == self_ || !job->goes_on()) continue;
+        Result<std::string> got = fail(Code::kUnavailable, "no connection");
+        if (links_->peers().is_connected(voter, rpc::Lane::kControl)) {
+            got = co_await links_->call(voter, kLogHashes, gap.SerializeAsString(), kChainsWithin);
+        }
+        is_one_silent = is_one_silent || (!got && got.error().code != Code::kUnsupported);
+        proto::ChainRun run;
+        if (!got || !run.ParseFromString(*got) || !ends_gap(run, gap)) continue;
+        auto added = co_await chains()->add(std::move(run));
+        open_gap_ = added ? 0 : gap.index();
+        CO_TRY(added);
+        co_return jobs::Next::more();
+    }
+    if (is_one_silent && silent_rounds_ < kRoundsForSilentVoter) {
+        ++silent_rounds_;
+        co_await job->pause(std::chrono::seconds(1));  // which wake() does not end
+        co_return jobs::Next::waits_for("a voter").after({});
+    }
+    // That is no fault: older releases keep none, and a new member stands before all of them.
+    open_gap_ = gap.index();
+    co_return is_one_silent ? jobs::Next::idle() : jobs::Next::idle().after(kAskForChainsAgain);
+}
+
+Task<Result<std::uint64_t>> LogHashFetcher::log_hash_at(raft::LogIndex index) {
+    const std::uint64_t chain = co_await replica_->log_hash_at(index);
+    if (chain != 0 || !chains()->is_needed(index)) co_return chain;
+    const auto gap = co_await chains()->find_gap();
+    if (gap && gap->index() > index.value && gap->index() != open_gap_) {
+        job_->wake();
+        co_return fail(Code::kUnavailable, "this node is fetching the chains of old entries");
+    }
+    co_return co_await replica_->log_hash_at(index);  // it may have just come
+}
+
+Task<Result<std::string>> LogHashFetcher::answer(std::string payload) {
+    proto::ChainsRequest gap;
+    if (!gap.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    const proto::ChainRun run = co_await chains()->read_for(std::move(gap));
+    co_return run.SerializeAsString();
+}
+
+}  // namespace hamster::cluster

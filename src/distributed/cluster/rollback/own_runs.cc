@@ -1,0 +1,62 @@
+#include "cluster/rollback/own_runs.h"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace hamster::cluster {
+
+namespace {
+
+constexpr int kMostOwnRuns = 64;  // with a few members, the file stays within one block
+
+bool is_beyond_start(const proto::Mark& heard, const proto::Mark& start) {
+    return heard.life() == start.life() &&
+           std::tuple(heard.term(), heard.has_voted(), heard.index()) >
+               std::tuple(start.term(), start.has_voted(), start.index());
+}
+
+}  // namespace
+
+void note_run(const base::NodeId& self, std::uint64_t run, const raft::Mark& start,
+              proto::Witnessed* file) {
+    proto::Witnessed::Member& own = *file->add_members();
+    own.set_node_id(std::string(self.view()));
+    own.mutable_heard()->set_run(run);
+    proto::Mark& mark = *own.mutable_heard()->mutable_mark();
+    mark.set_life(std::max(file->floor(), file->life()));
+    mark.set_term(start.term.value);
+    mark.set_has_voted(start.has_voted);
+    mark.set_index(start.index.value);
+}
+
+void keep_only_runs(const base::NodeId& self, proto::Witnessed* file) {
+    int runs = 0;
+    for (int i = file->members_size() - 1; i >= 0; --i) {
+        const bool is_own = file->members(i).node_id() == self.view();
+        if (is_own) ++runs;
+        if (!is_own || runs > kMostOwnRuns) file->mutable_members()->DeleteSubrange(i, 1);
+    }
+}
+
+// Without a rollback, a run begins with at least the state that any earlier run has shown to
+// others.
+bool has_forgotten(const base::NodeId& self, const proto::Witnessed& file,
+                   const proto::Heard& heard) {
+    std::vector<const proto::Heard*> runs;
+    for (const proto::Witnessed::Member& member : file.members()) {
+        if (member.node_id() == self.view()) runs.push_back(&member.heard());
+    }
+    auto found = std::ranges::find_if(runs, [&heard](const proto::Heard* run) {
+        return (run->run() | kRunIsStored) == (heard.run() | kRunIsStored);
+    });
+    if (found == runs.end()) {
+        return (heard.run() & kRunIsStored) != 0 && !runs.empty() &&
+               is_beyond_start(heard.mark(), runs.front()->mark());
+    }
+    ++found;
+    return found != runs.end() && is_beyond_start(heard.mark(), (*found)->mark());
+}
+
+}  // namespace hamster::cluster

@@ -1,0 +1,257 @@
+#include "cluster/rollback/rollback_detector.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "cluster/rollback/own_runs.h"
+#include "cluster/rollback/rollback_file.h"
+#include "raft/log_hashes.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kRollbackCheckEvery = std::chrono::milliseconds(100);
+// How often members exchange their progress if Raft has no messages between them.
+constexpr runtime::Micros kStandingEvery = std::chrono::seconds(1);
+// A power cut makes a node forget this much of the others' progress. An idle cluster writes
+// nothing.
+constexpr runtime::Micros kStoreRollbackFileEvery = std::chrono::seconds(2);
+constexpr runtime::Micros kWeakVoteIsNews = std::chrono::seconds(5);  // several elections
+
+// `kept` is an entry whose chain the sender has, or 0. Where chains can be compared, they decide.
+Task<Result<std::string>> answer_runs(meta::Replica* replica, const proto::Witnessed* file,
+                                      NodeId self, std::string payload) {
+    proto::Standing asked;
+    if (!asked.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    proto::CompareReply reply;
+    if (has_forgotten(self, *file, asked.yours())) {
+        const raft::LogIndex common{asked.kept()};
+        const std::uint64_t chain = co_await replica->log_hash_at(common);
+        reply.set_is_parted(chain == 0);
+    }
+    co_return reply.SerializeAsString();
+}
+
+}  // namespace
+
+RollbackDetector::RollbackDetector(runtime::World* control, jobs::Runner* runner, Cluster* cluster,
+                                   meta::Replica* replica, NodeId self, proto::Witnessed stored)
+    : control_(control),
+      cluster_(cluster),
+      replica_(replica),
+      self_(self),
+      file_(std::move(stored)),
+      chains_(&cluster->links(), replica, self),
+      jobs_(runner, "cluster") {}
+
+void RollbackDetector::start() {
+    for (const proto::Witnessed::Member& member : file_.members()) {
+        const auto id = NodeId::from_bytes(member.node_id());
+        if (id && *id != self_) peer_history_.remember(*id, member.heard());
+    }
+    replica_->keep({{file_.kept_index()}, {file_.kept_term()}});
+    raft::Mark start = core().reached_at_start();
+    const base::Term back_in{file_.last_return().term()};
+    if (is_recovering() &&
+        replica_->rejoin_after_rollback(back_in, {file_.last_return().needed()})) {
+        start = std::max(start, raft::Mark{back_in, false, {}});
+    }
+    const std::uint64_t run = control_->random.next() & ~kRunIsStored;
+    peer_history_.begin_run(run, std::max(file_.floor(), file_.life()), start);
+    note_run(self_, run, start, &file_);
+    // No message passes until keep_stored() has tried to store this run.
+    checks_[self_] = {run, !peer_history_.peers().empty()};
+    cluster_->links().attach(this);
+    cluster_->links().answer(kCompare, [this](NodeId from, std::string payload) {
+        return answer_compare(from, std::move(payload));
+    });
+    cluster_->links().answer(kCheckHistory, [this](NodeId, std::string payload) {
+        return answer_check(std::move(payload));
+    });
+    cluster_->links().answer(kCheckRuns, [this](NodeId, std::string payload) {
+        return answer_runs(replica_, &file_, self_, std::move(payload));
+    });
+    follow_slowest();
+    jobs_.add({.name = "witness-tell",
+               .is_chore = true,
+               .every = kRollbackCheckEvery,
+               .step = [this](jobs::Job*) { return tell_all(); }});
+    jobs_.add({.name = "witness-store",
+               .is_chore = true,
+               .every = kStoreRollbackFileEvery,
+               .step = [this](jobs::Job*) { return keep_stored(); }});
+    chains_.start(&jobs_);
+}
+
+void RollbackDetector::watch(Shards shards) {
+    shards_ = std::move(shards);
+    if (is_recovering()) shards_.doubt();
+}
+
+Task<void> RollbackDetector::stop() {
+    stop_.request();
+    co_await jobs_.stop();
+    co_await gate_.close();
+    (void)co_await store();
+}
+
+// A node that has rejoined without its metadata starts with an empty log, which is no rollback.
+void RollbackDetector::follow_floor() {
+    const proto::Epoch& epoch = cluster_->rejoin().epoch();
+    if (epoch.floor_index() == file_.floor()) return;
+    file_ = empty_rollback_file(epoch);
+    const std::uint64_t run = control_->random.next() & ~kRunIsStored;
+    peer_history_.begin_run(run, file_.floor(), {});
+    note_run(self_, run, {}, &file_);
+}
+
+bool RollbackDetector::allows_outgoing(const NodeId& to, proto::RaftMessage* message) {
+    if (checks_[self_].is_under_way) return false;
+    follow_floor();
+    if (is_mute_ || !peer_history_.stamp(to, core(), message->mutable_standing())) return false;
+    message->mutable_standing()->set_all_kept(std::min(all_kept_, core().kept().value));
+    tell_at_[to] = now() + kStandingEvery;
+    return true;
+}
+
+bool RollbackDetector::allows_incoming(const NodeId& from, const proto::RaftMessage& message) {
+    using Finding = raft::PeerHistory::Finding;
+    if (checks_[self_].is_under_way) return false;
+    follow_floor();
+    if (is_mute_) return false;
+    if (!message.has_standing()) {  // its release cannot compare
+        checks_[from].unproven = {};
+        return !has_diverged(from);
+    }
+    const proto::Standing& theirs = message.standing();
+    const bool has_body = message.body_case() != proto::RaftMessage::BODY_NOT_SET;
+    const Check& check = checks_[from];
+    std::optional<proto::Heard> before;
+    if ((check.is_under_way || check.run != theirs.run()) && peer_history_.peers().contains(from)) {
+        before = peer_history_.peers().at(from).heard;
+    }
+    const Finding finding = peer_history_.hear(from, theirs, core());
+    if (finding == Finding::kSelfRolledBack) {
+        suspect_self(from, theirs);
+        return false;
+    }
+    if (theirs.wants_answer() || (has_body && finding == Finding::kSenderRolledBack))
+        tell(from, false);
+    if (finding == Finding::kSenderRolledBack) return false;
+    diverged_.erase(from);
+    if (message.vote_reply().is_weak()) weak_at_[from] = now();
+    if (is_checked(from, theirs)) {
+        if (from == core().leader()) leaders_all_kept_ = theirs.all_kept();
+        return has_body;
+    }
+    // What was heard of its earlier run is the evidence, and stays until the check has ended.
+    if (before && before->has_mark() && !before->is_parted()) peer_history_.remember(from, *before);
+    return false;
+}
+
+bool RollbackDetector::has_diverged(const NodeId& node) const {
+    const auto peer = peer_history_.peers().find(node);
+    return diverged_.contains(node) ||
+           (peer != peer_history_.peers().end() && peer->second.heard.is_parted());
+}
+
+bool RollbackDetector::doubts(const NodeId& node) const {
+    const auto check = checks_.find(node);
+    return check != checks_.end() && check->second.unproven.value > 0;
+}
+
+// The leader hears all members, and sooner than they hear each other.
+void RollbackDetector::follow_slowest() {
+    all_kept_ = UINT64_MAX;
+    const auto count = [this](const NodeId& id) {
+        if (id == self_) return;
+        const auto peer = peer_history_.peers().find(id);
+        const bool is_heard = peer != peer_history_.peers().end();
+        all_kept_ = is_heard ? std::min(all_kept_, peer->second.heard.kept()) : 0;
+    };
+    std::ranges::for_each(core().members().voters, count);
+    std::ranges::for_each(core().members().learners, count);
+    for (const auto& [id, node] : cluster_->roster().nodes()) count(id);  // also those that return
+    replica_->driver().log().chains()->need_from({std::max(all_kept_, leaders_all_kept_)});
+}
+
+// The first round goes out at the start, an election's time before this node asks for votes.
+jobs::Step RollbackDetector::tell_all() {
+    const raft::Members& members = core().members();
+    for (const auto& [id, node] : cluster_->roster().nodes()) {
+        const bool matters = members.is_voter(self_) || members.is_voter(id);
+        if (id == self_ || !matters || now() < tell_at_[id]) continue;
+        if (!peer_history_.is_told(id, core()) || has_diverged(id)) tell(id, true);
+    }
+    follow_slowest();
+    review_return();
+    co_return jobs::Next::idle();
+}
+
+void RollbackDetector::tell(const NodeId& to, bool wants_answer) {
+    proto::RaftMessage message;
+    message.set_from(std::string(self_.view()));
+    message.set_to(std::string(to.view()));
+    message.mutable_standing()->set_wants_answer(wants_answer);
+    cluster_->links().send(std::move(message));
+}
+
+jobs::Step RollbackDetector::keep_stored() {
+    if (checks_[self_].is_under_way) {
+        const proto::Mark start = file_.members().rbegin()->heard().mark();
+        is_stored_ = false;
+        (void)co_await store();
+        if (is_stored_) {
+            peer_history_.begin_run(checks_[self_].run | kRunIsStored, start.life(),
+                                    {{start.term()}, start.has_voted(), {start.index()}});
+        }
+        checks_[self_].is_under_way = false;
+    }
+    CO_TRY(co_await store());
+    co_return jobs::Next::idle();
+}
+
+// A write that fails is tried again with the next call.
+Task<Result<void>> RollbackDetector::store() {
+    co_await one_store_.acquire(1);
+    keep_only_runs(self_, &file_);
+    const int runs = file_.members_size();
+    for (const auto& [id, peer] : peer_history_.peers()) {
+        if (!peer.heard.has_mark() || cluster_->roster().is_removed(id)) continue;
+        proto::Witnessed::Member& member = *file_.add_members();
+        member.set_node_id(std::string(id.view()));
+        *member.mutable_heard() = peer.heard;
+    }
+    const raft::LogIndex kept = core().kept();
+    const bool has_news = !is_stored_ || stored_changes_ != peer_history_.changes() ||
+                          (file_.members_size() > runs && kept.value > file_.kept_index());
+    Result<void> stored;
+    if (has_news && cluster_->rejoin().takes_part()) {
+        file_.set_kept_index(kept.value);
+        file_.set_kept_term(core().log().term_at(kept).value_or(base::Term{}).value);
+        stored_changes_ = peer_history_.changes();
+        is_stored_ = true;
+        stored = co_await store_rollback_file(&control_->disk, file_);
+        if (!stored) is_stored_ = false;
+    }
+    one_store_.release(1);
+    co_return stored;
+}
+
+void RollbackDetector::add_notes(std::vector<std::string>* notes) const {
+    for (const auto& [id, at] : weak_at_) {
+        if (now() - at > kWeakVoteIsNews) continue;
+        notes->push_back(fmt::format("{} was set back in time, so an election needs all voters",
+                                     cluster_->roster().name_of(id)));
+    }
+}
+
+}  // namespace hamster::cluster

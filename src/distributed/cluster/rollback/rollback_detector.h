@@ -1,0 +1,115 @@
+// Detects a member whose disk was rolled back, for example by restoring a VM snapshot. Such a
+// member has forgotten votes and entries that it acknowledged, which Raft's safety forbids. So
+// every Raft message carries the progress of its sender and what the sender knows of the receiver,
+// and the messages of a rolled-back member are dropped until it has noticed the rollback itself.
+//
+// If this node is the one, it moves to a higher term, its vote counts only in a unanimous election
+// until it has caught up, and it checks all its shards again. If two nodes have committed different
+// entries ("parted"), they refuse each other until the operator chooses. raft/peer_history.h has
+// the rules, and docs/adr/0060 the reasons. Use it only on the control loop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/cluster.h"
+#include "cluster/rollback/log_hash_fetcher.h"
+#include "jobs/runner.h"
+#include "proto/cluster.pb.h"
+#include "proto/raft.pb.h"
+#include "raft/peer_history.h"
+#include "runtime/stop.h"
+#include "runtime/sync.h"
+
+namespace hamster::cluster {
+
+// The value of Health.trouble while a node catches up after a rollback.
+inline constexpr std::string_view kRolledBackTrouble = "it was set back in time, and catches up";
+
+class RollbackDetector final : public RaftFilter {
+  public:
+    struct Shards {
+        std::function<void()> doubt;     // reports that any local shard may be missing
+        std::function<bool()> are_back;  // whether all were checked since, and repaired if possible
+    };
+
+    // The pointers must outlive this object. `stored` is the result of load_rollback_file().
+    RollbackDetector(runtime::World* control, jobs::Runner* runner, Cluster* cluster,
+                     meta::Replica* replica, NodeId self, proto::Witnessed stored);
+
+    // Right after Cluster::attach(), before any message can arrive.
+    void start();
+    void watch(Shards shards);
+    // After Cluster::stop().
+    runtime::Task<void> stop();
+
+    // Sets `set_back`, and also `trouble` while this node lacks log entries after a rollback.
+    void fill_in(proto::Health* health) const;
+    // Adds a note for each rolled-back voter, to explain why no leader is elected.
+    void add_notes(std::vector<std::string>* notes) const;
+
+    // RaftFilter
+    bool allows_outgoing(const NodeId& to, proto::RaftMessage* message) override;
+    bool allows_incoming(const NodeId& from, const proto::RaftMessage& message) override;
+    [[nodiscard]] bool has_diverged(const NodeId& node) const override;
+    [[nodiscard]] bool doubts(const NodeId& node) const override;
+
+  private:
+    [[nodiscard]] const raft::Core& core() const { return replica_->driver().core(); }
+    [[nodiscard]] runtime::Time now() const { return control_->clock.now(); }
+    void follow_floor();
+    void follow_slowest();
+    jobs::Step tell_all();
+    void tell(const NodeId& to, bool wants_answer);
+    jobs::Step keep_stored();
+    runtime::Task<Result<void>> store();
+
+    // Comparing histories and recovering from a rollback; see rollback_recovery.cc.
+    bool is_checked(const NodeId& peer, const proto::Standing& theirs);
+    runtime::Task<void> check_history(NodeId peer, raft::LogIndex common, bool is_first);
+    runtime::Task<Result<std::string>> answer_check(std::string payload);
+    void suspect_self(const NodeId& witness, const proto::Standing& shown);
+    runtime::Task<void> examine_self(NodeId witness, proto::Standing shown);
+    runtime::Task<bool> has_diverged_from(NodeId witness, proto::Standing shown);
+    runtime::Task<Result<std::string>> answer_compare(NodeId from, std::string payload);
+    runtime::Task<void> rejoin_after_rollback(NodeId witness, proto::Standing shown);
+    void review_return();
+    [[nodiscard]] bool is_recovering() const;
+
+    runtime::World* control_;
+    Cluster* cluster_;
+    meta::Replica* replica_;
+    const NodeId self_;
+    proto::Witnessed file_;  // its members and its kept entry are those of the last store()
+    raft::PeerHistory peer_history_;
+    Shards shards_;
+    std::map<NodeId, runtime::Time> tell_at_;  // when each member is next due a progress message
+    std::map<NodeId, runtime::Time> weak_at_;  // when each last sent a vote that needs unanimity
+    struct Check {
+        std::uint64_t run = 0;
+        bool is_under_way = false;  // the first comparison with this run; it blocks all messages
+        // This node's commit index when it first met the run; 0 once that entry has been compared.
+        raft::LogIndex unproven{};
+        bool is_proving = false;
+    };
+    std::map<NodeId, Check> checks_;
+    // Members whose committed entries differ from this node's, and when to compare again.
+    std::map<NodeId, runtime::Time> diverged_;
+    bool is_examining_ = false;
+    bool is_mute_ = false;              // this node may be rolled back, so no Raft message passes
+    bool is_stored_ = true;             // `file_` is on disk, except for changes of `peer_history_`
+    std::uint64_t stored_changes_ = 0;  // of peer_history_
+    runtime::Semaphore one_store_{1};
+    std::uint64_t all_kept_ = 0;  // the lowest committed index that any member has reported
+    std::uint64_t leaders_all_kept_ = 0;
+    LogHashFetcher chains_;
+    jobs::Group jobs_;
+    runtime::Stop stop_;
+    runtime::Gate gate_;
+};
+
+}  // namespace hamster::cluster

@@ -1,0 +1,231 @@
+// The part of `RollbackDetector` that compares histories, and recovers this node from a rollback.
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "base/log.h"
+#include "cluster/rollback/own_runs.h"
+#include "cluster/rollback/rollback_detector.h"
+
+namespace hamster::cluster {
+
+using runtime::Task;
+
+namespace {
+
+constexpr runtime::Micros kCompareWithin = std::chrono::seconds(2);
+constexpr runtime::Micros kCheckHistoryWithin = std::chrono::seconds(5);  // also over a slow link
+constexpr int kCompareTries = 3;
+constexpr runtime::Micros kCompareAgain = std::chrono::seconds(2);
+constexpr runtime::Micros kComeBackAgain = std::chrono::milliseconds(100);
+constexpr std::uint64_t kReturnIsNewsMs = 24ULL * 3600 * 1000;
+
+void log_divergence(const std::string& other) {
+    LOG_ERROR("cluster",
+              "this node and {} have committed different changes, because nodes were set back in "
+              "time and went on. Both keep what they have. `hamster status` says what to do",
+              other);
+}
+
+}  // namespace
+
+// A rolled-back node that has committed new entries and was restarted no longer seems to be behind
+// what was known of it. So before this node follows a process that is ahead of it, the two compare
+// log hashes. A process that is behind is compared once it has reached this node's earlier index.
+bool RollbackDetector::is_checked(const NodeId& peer, const proto::Standing& theirs) {
+    Check& check = checks_[peer];
+    if (check.is_under_way) return false;
+    const raft::LogIndex common{std::min(core().kept().value, theirs.kept())};
+    const bool has_more = theirs.kept() > common.value;
+    const bool is_new = std::exchange(check.run, theirs.run()) != theirs.run();
+    if (is_new) check.unproven = core().kept();
+    if (check.unproven.value == 0 || common.value == 0 || stop_.is_requested()) return true;
+    const bool is_first = is_new && (has_more || theirs.now().term() > core().term().value);
+    if (is_first || (common >= check.unproven && !check.is_proving)) {
+        (is_first ? check.is_under_way : check.is_proving) = true;
+        runtime::spawn(control_->executor, gate_, "witness check",
+                       check_history(peer, common, is_first));
+    }
+    return !is_first && !has_more;
+}
+
+// If the peer does not respond, its next message restarts the check. It must not pass unchecked,
+// because a snapshot from it would replace all local metadata.
+Task<void> RollbackDetector::check_history(NodeId peer, raft::LogIndex common, bool is_first) {
+    const std::uint64_t run = checks_[peer].run;
+    const std::uint64_t chain = co_await replica_->log_hash_at(common);
+    proto::CompareRequest request;
+    request.set_index(common.value);
+    request.set_chain(chain);
+    auto answer = co_await cluster_->links().call(peer, kCheckHistory, request.SerializeAsString(),
+                                                  kCheckHistoryWithin);
+    proto::CompareReply reply;
+    if (is_first && answer && reply.ParseFromString(*answer) && !reply.is_parted()) {
+        proto::Standing known;
+        known.set_kept(chain == 0 ? 0 : common.value);
+        *known.mutable_yours() = peer_history_.peers().at(peer).heard;
+        answer = co_await cluster_->links().call(peer, kCheckRuns, known.SerializeAsString(),
+                                                 kCheckHistoryWithin);
+    }
+    Check& check = checks_[peer];
+    (is_first ? check.is_under_way : check.is_proving) = false;
+    if (check.run != run) co_return;
+    if (!answer || !reply.ParseFromString(*answer)) {
+        if (is_first) check.run = 0;
+    } else if (reply.is_parted()) {
+        log_divergence(cluster_->roster().name_of(peer));
+        peer_history_.set_parted(peer, true);
+    } else if (common >= check.unproven) {
+        check.unproven = {};
+    }
+}
+
+Task<Result<std::string>> RollbackDetector::answer_check(std::string payload) {
+    proto::CompareRequest request;
+    if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    const raft::LogIndex common{request.index()};
+    CO_TRY_ASSIGN(const std::uint64_t chain, co_await chains_.log_hash_at(common));
+    proto::CompareReply reply;
+    reply.set_is_parted(chain != 0 && request.chain() != 0 && chain != request.chain());
+    co_return reply.SerializeAsString();
+}
+
+// A node that is known to have diverged keeps running, because it may be the one that serves
+// clients.
+void RollbackDetector::suspect_self(const NodeId& witness, const proto::Standing& shown) {
+    if (is_examining_ || stop_.is_requested() || replica_->driver().failure()) return;
+    const auto parted = diverged_.find(witness);
+    if (parted != diverged_.end() && now() < parted->second) return;
+    is_examining_ = true;
+    is_mute_ = !shown.yours().is_parted();
+    runtime::spawn(control_->executor, gate_, "witness examine", examine_self(witness, shown));
+}
+
+Task<void> RollbackDetector::examine_self(NodeId witness, proto::Standing shown) {
+    const bool has_parted = co_await has_diverged_from(witness, shown);
+    if (has_parted) {
+        if (!diverged_.contains(witness)) log_divergence(cluster_->roster().name_of(witness));
+        diverged_[witness] = now() + kCompareAgain;
+    } else {
+        diverged_.erase(witness);
+        is_mute_ = true;
+        co_await rejoin_after_rollback(witness, std::move(shown));
+    }
+    is_mute_ = is_mute_ && stop_.is_requested();
+    is_examining_ = false;
+}
+
+// Terms cannot show divergence, because a rolled-back node may reuse them. Log hashes can.
+Task<bool> RollbackDetector::has_diverged_from(NodeId witness, proto::Standing shown) {
+    const raft::LogIndex common{std::min(core().kept().value, shown.kept())};
+    proto::CompareRequest request;
+    request.set_index(common.value);
+    request.set_has_gone_on(shown.yours().is_parted() ||
+                            peer_history_.has_gone_on(witness, core()));
+    request.set_is_lone(core().members().is_lone_voter(self_));
+    const std::uint64_t chain = co_await replica_->log_hash_at(common);
+    request.set_chain(chain);
+    for (int i = 0; i < kCompareTries && !stop_.is_requested(); ++i) {
+        auto answer = co_await cluster_->links().call(witness, kCompare,
+                                                      request.SerializeAsString(), kCompareWithin);
+        proto::CompareReply reply;
+        if (answer && reply.ParseFromString(*answer)) co_return reply.is_parted();
+        if (!request.has_gone_on()) break;
+        co_await stop_.sleep(&control_->clock, kComeBackAgain);
+    }
+    co_return shown.yours().is_parted();
+}
+
+// If a log hash is no longer known: a node that has committed further entries while this node has a
+// leader got them from that leader, unless it is the only voter of its configuration.
+Task<Result<std::string>> RollbackDetector::answer_compare(NodeId from, std::string payload) {
+    proto::CompareRequest request;
+    if (!request.ParseFromString(payload)) co_return fail(Code::kInvalid, "unreadable request");
+    const raft::LogIndex common{request.index()};
+    const std::uint64_t chain = co_await replica_->log_hash_at(common);
+    const bool may_have_parted = common.value > 0 && request.has_gone_on() &&
+                                 (request.is_lone() || core().leader().is_zero());
+    const bool is_known = chain != 0 && request.chain() != 0;
+    proto::CompareReply reply;
+    reply.set_is_parted(is_known ? chain != request.chain() : may_have_parted);
+    const std::string name = cluster_->roster().name_of(from);
+    if (!reply.is_parted()) {
+        LOG_WARN("cluster", "{} was set back in time: this node knows a later state of it", name);
+    } else if (!has_diverged(from)) {
+        log_divergence(name);
+    }
+    peer_history_.set_parted(from, reply.is_parted());
+    co_return reply.SerializeAsString();
+}
+
+// The rollback is recorded on disk first. Once the new term is durable, no member would report the
+// rollback again, so a crash would lose the fact that shards may be missing.
+Task<void> RollbackDetector::rejoin_after_rollback(NodeId witness, proto::Standing shown) {
+    const proto::Mark& known = shown.yours().mark();
+    const std::uint64_t needed = is_recovering() ? file_.last_return().needed() : 0;
+    proto::Witnessed::Return back;
+    back.set_needed(std::max(needed, shown.kept()));
+    back.set_witness(cluster_->roster().name_of(witness));
+    back.set_at_ms(control_->clock.unix_ms());
+    LOG_WARN("cluster",
+             "this node was set back in time, as by a snapshot: {} knows it with entry {} in term "
+             "{}. It fetches the entries and shards that it lacks, and does not count until then",
+             back.witness(), known.index(), known.term());
+    file_.clear_members();  // this recovery covers what earlier runs have forgotten
+    file_.set_life(std::max(peer_history_.life(), known.life()));
+    if (shards_.doubt) shards_.doubt();
+    while (!stop_.is_requested() && !replica_->driver().failure()) {
+        const base::Term term{std::max(core().term().value, known.term()) + 1};
+        if (back.term() != term.value) {
+            back.set_term(term.value);
+            *file_.mutable_last_return() = back;
+            is_stored_ = false;
+            (void)co_await store();
+        } else if (replica_->rejoin_after_rollback(term, {back.needed()})) {
+            const std::uint64_t run = control_->random.next() & ~kRunIsStored;
+            peer_history_.begin_run(run, file_.life(), {term, false, {}});
+            note_run(self_, run, {term, false, {}}, &file_);
+            // A view that was confirmed before now may be one of the past.
+            if (shards_.doubt) shards_.doubt();
+            break;
+        } else {
+            co_await stop_.sleep(&control_->clock, kComeBackAgain);
+        }
+    }
+}
+
+bool RollbackDetector::is_recovering() const {
+    return file_.last_return().term() != 0 && !file_.last_return().is_over();
+}
+
+void RollbackDetector::review_return() {
+    if (!is_recovering() || is_mute_ || !core().has_caught_up()) return;
+    if (!shards_.are_back || !shards_.are_back()) return;
+    LOG_INFO("cluster", "this node has caught up after it was set back in time");
+    file_.mutable_last_return()->set_is_over(true);
+    is_stored_ = false;
+}
+
+void RollbackDetector::fill_in(proto::Health* health) const {
+    for (const auto& [id, peer] : peer_history_.peers()) {
+        if (!has_diverged(id) || cluster_->roster().is_removed(id)) continue;
+        health->mutable_set_back()->add_parted(cluster_->roster().name_of(id));
+    }
+    const proto::Witnessed::Return& last = file_.last_return();
+    const bool is_news =
+        last.is_over() && control_->clock.unix_ms() < last.at_ms() + kReturnIsNewsMs;
+    if (!is_mute_ && !is_recovering() && !is_news) return;
+    proto::SetBack& out = *health->mutable_set_back();
+    out.set_witness(last.witness());
+    out.set_at_ms(last.at_ms());
+    if (is_mute_ || (is_recovering() && !core().has_caught_up())) {
+        out.set_state(proto::SetBack::LACKS_ENTRIES);
+        if (health->trouble().empty()) health->set_trouble(std::string(kRolledBackTrouble));
+    } else {
+        out.set_state(last.is_over() ? proto::SetBack::CAUGHT_UP : proto::SetBack::LACKS_SHARDS);
+    }
+}
+
+}  // namespace hamster::cluster

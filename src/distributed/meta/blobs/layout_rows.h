@@ -1,0 +1,31 @@
+// Reads and writes the metadata rows of the layout, the table that says on which disks the shards
+// of each partition are stored. One row describes the layout as a whole, and one row each partition
+// (schema/layout.h). Where a row is absent, the initial layout applies. Private to apply, the Raft
+// state machine.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "base/disk_id.h"
+#include "base/result.h"
+#include "meta/schema/layout.h"
+#include "meta/txn/txn.h"
+
+namespace hamster::meta {
+
+// Returns the initial layout if there is no row; kContradiction if the row is malformed.
+Result<proto::Layout> load_layout(const Txn& txn);
+// partition < 4096.
+Result<PartitionDisks> load_places(const Txn& txn, std::uint16_t partition);
+// Every partition, in order, as earlier commands left it.
+Result<std::vector<PartitionDisks>> load_all_places(const Txn& txn);
+// Whether the slot is on the disk `node`, and the partition was last changed in layout `version`.
+bool is_place(const PartitionDisks& places, base::Slot slot, const base::DiskId& node,
+              std::uint64_t version);
+
+// Stores the layout. From the first call on, blobs are counted by geometry.
+Result<void> put_layout(Txn& txn, const proto::Layout& layout);
+void put_places(Txn& txn, std::uint16_t partition, const PartitionDisks& places);
+
+}  // namespace hamster::meta

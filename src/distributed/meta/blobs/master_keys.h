@@ -1,0 +1,23 @@
+// The state machine's checks and reference counts for master keys, which wrap ("seal") the data
+// keys of encrypted object bodies. Each version of a master key counts the live bodies that need
+// it, and is dropped only when there are none. Private to apply.
+#pragma once
+
+#include <optional>
+
+#include "base/result.h"
+#include "meta/txn/txn.h"
+#include "proto/commands.pb.h"
+#include "proto/records.pb.h"
+
+namespace hamster::meta {
+
+// Returns the refusal if a new body may not use this wrapped key; else nullopt.
+Result<std::optional<proto::Answer>> judge_seal(const Txn& txn, const proto::Seal& seal);
+// Returns the refusal if a client's new body is not encrypted although the cluster requires it.
+Result<std::optional<proto::Answer>> judge_unsealed(const Txn& txn, const proto::Blob& blob);
+// Counts live bodies with this seal as they come (`more`) and go (`less`). Keys that the client
+// provides (SSE-C) are not counted.
+Result<void> count_seal(Txn& txn, const proto::Seal& seal, std::uint64_t more, std::uint64_t less);
+
+}  // namespace hamster::meta

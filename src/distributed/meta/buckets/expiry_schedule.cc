@@ -1,0 +1,73 @@
+#include "meta/buckets/expiry_schedule.h"
+
+#include <optional>
+#include <utility>
+
+#include "meta/schema/lifecycle.h"
+
+namespace hamster::meta {
+
+namespace {
+
+std::optional<Expiry> expiry_of_newest(const proto::Lifecycle& rules, const std::string& key,
+                                       const proto::Version& version) {
+    return version.delete_marker() ? expiry_of_marker(rules, key, version)
+                                   : expiry_of(rules, key, version);
+}
+
+}  // namespace
+
+Result<proto::Lifecycle> load_lifecycle(const Txn& txn, const BucketId& bucket) {
+    const std::string row = bucket_setting_row(bucket, proto::BucketSetting::kLifecycle);
+    TRY_ASSIGN(auto setting, txn.load<proto::BucketSetting>(row));
+    if (!setting || !is_valid(setting->lifecycle())) return Txn::contradiction(row);
+    return std::move(*setting->mutable_lifecycle());
+}
+
+void schedule_expiry_check(Txn& txn, const DueRow& due) { txn.put(due_row(due), proto::Look{}); }
+
+void schedule_bucket_check(Txn& txn, const BucketId& bucket) {
+    schedule_expiry_check(txn, {0, bucket, Due::kBucket, {}});
+}
+
+Result<void> schedule_for_newest(Txn& txn, const BucketId& bucket, const std::string& key,
+                                 const proto::Version& newest, bool has_older) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of_newest(rules, key, newest)) {
+        schedule_expiry_check(txn, {expiry->at_ms, bucket, Due::kVersions, key});
+    }
+    if (!has_older) return {};
+    for (const std::uint64_t at_ms : noncurrent_check_times(rules, key, txn.date_ms())) {
+        schedule_expiry_check(txn, {at_ms, bucket, Due::kVersions, key});
+    }
+    return {};
+}
+
+Result<void> schedule_for_changed(Txn& txn, const BucketId& bucket, const std::string& key,
+                                  const proto::Version& version) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of(rules, key, version)) {
+        schedule_expiry_check(txn, {expiry->at_ms, bucket, Due::kVersions, key});
+    }
+    schedule_expiry_check(txn, {next_midnight(rules, txn.date_ms()), bucket, Due::kVersions, key});
+    return {};
+}
+
+Result<void> schedule_for_upload(Txn& txn, const BucketId& bucket, const proto::Upload& upload) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of_upload(rules, upload)) {
+        schedule_expiry_check(txn, {expiry->at_ms, bucket, Due::kUploads, upload.key()});
+    }
+    return {};
+}
+
+Result<void> cancel_expiry_check(Txn& txn, const BucketId& bucket, const std::string& key,
+                                 const proto::Version& version) {
+    TRY_ASSIGN(const proto::Lifecycle rules, load_lifecycle(txn, bucket));
+    if (const auto expiry = expiry_of_newest(rules, key, version)) {
+        txn.erase(due_row({expiry->at_ms, bucket, Due::kVersions, key}));
+    }
+    return {};
+}
+
+}  // namespace hamster::meta

@@ -1,0 +1,190 @@
+#include "meta/txn/txn.h"
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <utility>
+
+#include "base/assert.h"
+#include "base/encoding.h"
+#include "kv/cold_reads.h"
+#include "meta/counts/census_rows.h"
+#include "meta/counts/state_sum.h"
+#include "meta/schema/keyspace.h"
+#include "meta/view/blob_walk.h"
+
+namespace hamster::meta {
+
+namespace {
+// Rows of scans that change_of_sum() need not look up one by one: all of a layout, and more.
+constexpr std::size_t kMostRemembered = 8192;
+constexpr std::size_t kMostScansRemembered = 16;  // each changed row is compared with all of them
+}  // namespace
+
+Result<const RowValue*> Txn::find(const std::string& row) const {
+    HAMSTER_ASSERT(!row.empty());
+    if (const auto change = changes_.find(row); change != changes_.end()) return &change->second;
+    return whole_ != nullptr ? whole_->find(row) : find_before(row);
+}
+
+Result<const RowValue*> Txn::find_before(const std::string& row) const {
+    static const RowValue kNoRow;
+    if (const auto known = read_.find(row); known != read_.end()) return &known->second;
+    return was_scanned(row) ? &kNoRow : staging_.find(row);
+}
+
+Result<std::optional<std::string>> Txn::get(const std::string& row) const {
+    TRY_ASSIGN(const RowValue* const value, find(row));
+    return *value;
+}
+
+Result<bool> Txn::exists(const std::string& row) const {
+    TRY_ASSIGN(const RowValue* const value, find(row));
+    return value->has_value();
+}
+
+void Txn::put(std::string row, const google::protobuf::MessageLite& message) {
+    std::string value;
+    const bool serialised = message.SerializeToString(&value);
+    HAMSTER_ASSERT(serialised);
+    put(std::move(row), std::move(value));
+}
+
+void Txn::erase_range(std::string from, std::string to) {
+    HAMSTER_ASSERT(from < to && !is_counted(from));
+    HAMSTER_ASSERT(to <= after_prefix(from.substr(0, 1)));  // TableCheck would not miss those rows
+    ranges_.push_back({std::move(from), std::move(to)});
+}
+
+proto::FeedRecord& Txn::record(proto::FeedRecord::Kind kind) {
+    proto::FeedRecord& record = records_.emplace_back();
+    record.set_kind(kind);
+    return record;
+}
+
+proto::FeedRecord& Txn::last_record() {
+    HAMSTER_ASSERT(!records_.empty());
+    return records_.back();
+}
+
+Result<std::shared_ptr<const kv::Snapshot>> Txn::rows_before() const { return staging_.snapshot(); }
+
+Result<std::vector<Txn::Row>> Txn::scan(std::string_view from, std::string_view to,
+                                        std::size_t limit) const {
+    std::vector<Row> rows;
+    if (from >= to) return rows;  // `from` may be a cursor, and a row can say anything
+    TRY_ASSIGN(const auto snapshot, rows_before());
+    const auto it = snapshot->iterate_below(to);
+    auto behind = read_.lower_bound(from);  // rows come in order: no search for their place
+    for (it->seek(from); it->valid() && rows.size() < limit; it->next()) {
+        const Row& row = rows.emplace_back(std::string(it->key()), std::string(it->value()));
+        if (read_.size() >= kMostRemembered) continue;
+        behind = std::next(read_.try_emplace(behind, row.key, row.value));
+    }
+    TRY(it->status());
+    if (!it->valid() && read_.size() < kMostRemembered && scanned_.size() < kMostScansRemembered) {
+        scanned_.push_back({std::string(from), std::string(to)});
+    }
+    return rows;
+}
+
+bool Txn::was_scanned(std::string_view row) const {
+    return std::ranges::any_of(
+        scanned_, [row](const Range& range) { return range.from <= row && row < range.to; });
+}
+
+Result<std::uint64_t> Txn::change_of_sum() const {
+    std::uint64_t change = 0;
+    for (const auto& [row, value] : changes_) {
+        if (!is_counted(row)) continue;
+        TRY_ASSIGN(const RowValue* const found, find_before(row));
+        const RowValue& before = *found;
+        if (before) change -= sum_of_row(row, *before);
+        if (value) change += sum_of_row(row, *value);
+    }
+    return change;
+}
+
+void Txn::discard() {
+    changes_.clear();
+    ranges_.clear();
+    records_.clear();
+}
+
+void Txn::join() {
+    HAMSTER_ASSERT(whole_ != nullptr && ranges_.empty());
+    for (auto& [row, value] : changes_) {
+        whole_->changes_.insert_or_assign(row, std::move(value));
+    }
+    changes_.clear();
+    std::ranges::move(take_records(), std::back_inserter(whole_->records_));
+    if (noted_.count == 0) return;
+    whole_->noted_.count += noted_.count;
+    whole_->noted_.last = std::move(noted_.last);
+}
+
+// From the rows themselves, so that no command can forget it.
+Result<void> Txn::update_census() {
+    constexpr char kTable = static_cast<char>(Table::kBlob);
+    std::map<std::uint16_t, std::vector<BlobCount>> changed;
+    auto change = changes_.lower_bound(std::string_view(&kTable, 1));
+    for (; change != changes_.end() && change->first.front() == kTable; ++change) {
+        const auto& [row, after] = *change;
+        TRY_ASSIGN(const RowValue* const before, find_before(row));
+        if (const auto id = blob_of_row(row))
+            count_change(*id, *before, after, &changed[base::partition_of(*id)]);
+    }
+    for (const auto& [partition, counts] : changed) {
+        if (counts.empty()) continue;
+        std::string row = census_row(partition);
+        TRY_ASSIGN(const RowValue* const saved, staging_.find(row));
+        if (!*saved) continue;
+        RowValue& renewed = changes_[std::move(row)];
+        auto sum = decode_counts(**saved);
+        if (!sum) continue;  // so it is erased
+        for (const BlobCount& count : counts) add_count(count, &*sum);
+        renewed = encode_counts(*sum);
+    }
+    TRY(kv::NonBlockingReads::end());  // up to here the command can be dropped, and applied again
+    if (BlobCensus* const census = staging_.census()) {
+        for (const auto& [partition, counts] : changed) census->note_change(partition, counts);
+    }
+    return {};
+}
+
+Result<void> Txn::commit() {
+    HAMSTER_ASSERT(whole_ == nullptr && records_.empty());  // no record is forgotten
+    TRY(update_census());
+    if (ranges_.empty()) {
+        staging_.take(std::move(changes_));
+        return {};
+    }
+    TRY(staging_.write());
+    const auto batch = staging_.store().batch();
+    for (const Range& range : ranges_) {
+        batch->erase_range(range.from, range.to);
+    }
+    add_to(*batch, changes_);
+    return staging_.store().write(*batch);
+}
+
+std::unexpected<Error> Txn::contradiction(std::string_view row) {
+    const std::string hex = base::hex_encode(base::as_bytes(row.substr(0, 64)));
+    return fail(Code::kContradiction, "metadata row " + hex + " does not fit the others");
+}
+
+Result<std::uint64_t> Txn::recount(std::string_view row, std::uint64_t count, std::uint64_t more,
+                                   std::uint64_t less) {
+    if (count < less || count - less > std::numeric_limits<std::uint64_t>::max() - more) {
+        return contradiction(row);
+    }
+    return count - less + more;
+}
+
+void Txn::note(Error contradiction) {
+    HAMSTER_ASSERT(contradiction.code == Code::kContradiction);
+    ++noted_.count;
+    noted_.last = std::move(contradiction.context);
+}
+
+}  // namespace hamster::meta
