@@ -2,14 +2,16 @@ hamster_module(meta
     SOURCES
         apply/apply.cc apply/apply_bucket.cc apply/apply_bucket_setting.cc apply/apply_cluster.cc
         apply/apply_cluster_nodes.cc apply/apply_complete.cc apply/apply_count_usage.cc apply/apply_dates.cc
-        apply/apply_expire.cc apply/apply_layout.cc apply/apply_level.cc apply/apply_loss.cc apply/apply_object.cc
-        apply/apply_quota.cc apply/apply_recovery.cc apply/apply_reencode.cc apply/apply_restore.cc
-        apply/apply_rotation.cc apply/apply_upload.cc apply/apply_versioning.cc apply/disk_rows.cc apply/dry_run.cc
-        apply/warm_up.cc
+        apply/apply_expire.cc apply/apply_histories.cc apply/apply_layout.cc apply/apply_level.cc
+        apply/apply_loss.cc apply/apply_object.cc apply/apply_quota.cc apply/apply_recovery.cc
+        apply/apply_reencode.cc apply/apply_restore.cc apply/apply_rotation.cc apply/apply_upload.cc
+        apply/apply_versioning.cc apply/disk_rows.cc apply/dry_run.cc apply/warm_up.cc
         blobs/blob_counts.cc blobs/blob_rows.cc blobs/layout_rows.cc blobs/master_keys.cc blobs/new_blob.cc
         blobs/references.cc
-        buckets/bypasses.cc buckets/expiry_schedule.cc buckets/key_versions.cc buckets/replication_queue.cc
-        buckets/upload_watch.cc buckets/usage_counts.cc
+        buckets/bucket_rows.cc buckets/bypasses.cc buckets/expiry_schedule.cc buckets/key_versions.cc
+        buckets/link_doubts.cc buckets/object_acl.cc buckets/quotas.cc buckets/recovery_hold.cc
+        buckets/replication_queue.cc buckets/upload_watch.cc buckets/usage_counts.cc buckets/withheld_rows.cc
+        buckets/write_rules.cc
         counts/blob_census.cc counts/census_rows.cc counts/state_sum.cc
         feed/append.cc feed/command_record.cc feed/moves.cc feed/targets.cc feed/trim.cc
         iam/apply_access.cc iam/apply_identity.cc iam/session_counts.cc
@@ -21,21 +23,22 @@ hamster_module(meta
         replica/proposal.cc replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc
         replica/sealed_proposal.cc replica/snapshot_receiver.cc replica/snapshot_sender.cc
         replica/state_checksums.cc replica/store_state.cc
-        schema/cluster_settings.cc schema/command_level.cc schema/composite.cc schema/date_map.cc schema/disks.cc
-        schema/feed.cc schema/held_buckets.cc schema/keyspace.cc schema/layout.cc schema/level.cc
-        schema/level_table.cc schema/lifecycle.cc schema/lock_clock.cc schema/node_rules.cc schema/object_lock.cc
-        schema/origin.cc schema/quota.cc schema/replication.cc schema/restore.cc schema/retention_limit.cc
-        schema/site_versions.cc schema/stamp_clock.cc schema/version_mark.cc
+        schema/cluster_settings.cc schema/command_level.cc schema/composite.cc schema/contradiction.cc
+        schema/date_map.cc schema/disks.cc schema/feed.cc schema/held_buckets.cc schema/keyspace.cc schema/layout.cc
+        schema/level.cc schema/level_table.cc schema/lifecycle.cc schema/lock_clock.cc schema/node_rules.cc
+        schema/object_lock.cc schema/origin.cc schema/quota.cc schema/replication.cc schema/restore.cc
+        schema/retention_limit.cc schema/site_versions.cc schema/stamp_clock.cc schema/version_mark.cc
         snapshots/checkpoint_file.cc snapshots/snapshot.cc snapshots/snapshot_part_reader.cc
         snapshots/table_check.cc snapshots/table_copies.cc snapshots/table_files.cc snapshots/table_transfer.cc
-        store/log_anchor.cc store/open_without_store.cc store/row_check.cc store/store_dirs.cc
-        system/backup_state.cc
+        store/doubt_file.cc store/group_files.cc store/log_anchor.cc store/open_without_store.cc store/row_check.cc
+        store/store_dirs.cc
+        system/backup_state.cc system/site_rows.cc system/system_rows.cc
         transfer/changed_buckets.cc transfer/consent_rules.cc transfer/fencing_tokens.cc transfer/foreign.cc
         transfer/freshness.cc transfer/from_site.cc transfer/imports.cc transfer/link_divergence.cc
         transfer/links.cc transfer/remotes.cc transfer/replica_accounting.cc transfer/site.cc
         transfer/site_expiry.cc transfer/site_guard.cc transfer/site_links.cc transfer/site_news.cc
         transfer/site_order.cc transfer/site_settings.cc transfer/unsent.cc transfer/withheld.cc
-        txn/staging.cc txn/txn.cc
+        txn/command_result.cc txn/staging.cc txn/txn.cc
         view/compression.cc view/deleted_keys.cc view/feed.cc view/feed_targets.cc view/feed_values.cc
         view/fencing_tokens.cc view/forced_delete.cc view/imports.cc view/key_uses.cc view/links.cc
         view/named_versions.cc view/outline.cc view/point_in_time_walk.cc view/restores.cc view/second_histories.cc

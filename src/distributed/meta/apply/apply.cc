@@ -8,12 +8,19 @@
 #include "base/planted.h"
 #include "meta/apply/disk_rows.h"
 #include "meta/apply/handlers.h"
+#include "meta/blobs/master_keys.h"
+#include "meta/blobs/references.h"
+#include "meta/buckets/object_acl.h"
+#include "meta/buckets/recovery_hold.h"
 #include "meta/feed/append.h"
 #include "meta/feed/command_record.h"
 #include "meta/feed/moves.h"
 #include "meta/feed/targets.h"
+#include "meta/iam/handlers.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/system/backup_state.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/fencing_tokens.h"
 #include "meta/transfer/foreign.h"
 #include "meta/transfer/imports.h"
@@ -449,14 +456,6 @@ Result<void> check_known(WriteBuffer& staging, const Command& command, const Ent
 }  // namespace
 
 bool is_known(const Command& command) { return command.body_case() != Command::BODY_NOT_SET; }
-
-proto::Answer refuse(Answer::Status status, std::string detail) {
-    HAMSTER_ASSERT(status != Answer::OK);
-    Answer answer;
-    answer.set_status(status);
-    answer.set_detail(std::move(detail));
-    return answer;
-}
 
 Result<Answer> apply(WriteBuffer& staging, const EntryPosition& mark, const Command& command) {
     TRY_ASSIGN(auto state, applied(staging));

@@ -1,14 +1,16 @@
 // Settings of buckets: one row each, while somebody has set it.
 #include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/expiry_schedule.h"
+#include "meta/buckets/withheld_rows.h"
 #include "meta/feed/targets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/links.h"
-#include "meta/transfer/withheld.h"
 #include "meta/view/slashed_keys.h"
 
 namespace hamster::meta {
@@ -73,28 +75,6 @@ CommandResult follow_compression(Txn& txn, const BucketId& id,
 
 bool has_acls(const proto::BucketSetting& setting) {
     return setting.has_ownership() && setting.ownership().rule() != proto::Ownership::ENFORCED;
-}
-
-Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn) {
-    TRY_ASSIGN(auto settings, txn.load<proto::ClusterSettings>(system_row("settings")));
-    return std::move(settings).value_or(proto::ClusterSettings());
-}
-
-Result<std::optional<Answer>> judge_retention(const Txn& txn, const proto::Retention& wanted) {
-    if (wanted.until_ms() == 0) return std::nullopt;
-    TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
-    const auto why = why_too_long(settings, wanted, txn.retention_start_ms());
-    if (!why) return std::nullopt;
-    return refuse(Answer::INVALID_REQUEST, *why);
-}
-
-Result<std::optional<Answer>> judge_new_key(const Txn& txn, std::string_view key) {
-    if (!key.starts_with('/')) return std::nullopt;
-    TRY_ASSIGN(const std::uint32_t level, load_level(txn));
-    if (level < kLikeMinioFrom) return std::nullopt;  // older releases do not read the row
-    TRY_ASSIGN(const auto settings, load_cluster_settings(txn));
-    if (!settings.drops_first_slash()) return std::nullopt;
-    return refuse(Answer::INVALID_REQUEST, std::string(kSlashedKeyRefusal));
 }
 
 CommandResult apply_set_cluster_settings(Txn& txn, const proto::SetClusterSettings& command) {

@@ -6,6 +6,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

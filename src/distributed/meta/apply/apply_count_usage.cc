@@ -10,8 +10,10 @@
 #include <utility>
 
 #include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/usage_counts.h"
 #include "meta/schema/level.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

@@ -1,9 +1,10 @@
-// Applies ResetDates, and judges locks while dates are ahead of the clocks (docs/adr/0113).
+// Applies ResetDates, for dates that are ahead of the clocks (docs/adr/0113).
 #include <algorithm>
 
 #include "base/encoding.h"
 #include "meta/apply/handlers.h"
 #include "meta/buckets/usage_counts.h"
+#include "meta/buckets/write_rules.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/lifecycle.h"
@@ -14,21 +15,6 @@ namespace {
 
 // The operator may take so long to confirm the time.
 constexpr std::uint64_t kConfirmedWithinMs = 15ULL * 60 * 1000;
-
-// Whether a bucket with object lock has a version. It reads a row of each bucket, so it is called
-// only while lock time is ahead of the clocks.
-Result<bool> is_lock_time_in_use(const Txn& txn) {
-    TRY_ASSIGN(const auto rows, txn.rows_before());
-    const std::string all = table_prefix(Table::kBucketCounters);
-    const auto it = rows->iterate_below(after_prefix(all));
-    for (it->seek(all); it->valid(); it->next()) {
-        proto::BucketCounters counters;
-        if (!counters.ParseFromString(std::string(it->value()))) return true;
-        if (counters.has_lock() && counters.versions() > 0) return true;
-    }
-    TRY(it->status());
-    return false;
-}
 
 // Returns the sequence of the next record.
 Result<std::uint64_t> reset_dates_of_feed(Txn& txn, std::uint64_t date_ms) {
@@ -83,17 +69,6 @@ CommandResult apply_reset_dates(Txn& txn, const proto::ResetDates& command) {
     TRY_ASSIGN(const std::uint64_t feed_next, reset_dates_of_feed(txn, date_ms));
     txn.reset_dates(date_ms, feed_next);
     return proto::Answer{};
-}
-
-Result<std::optional<proto::Answer>> judge_first_lock(const Txn& txn,
-                                                      const proto::BucketCounters& counters) {
-    const bool is_far_ahead = earlier_by(txn.lock_ms(), txn.clocks_ms()) > kDayMs;
-    if (!is_far_ahead || counters.versions() > 0) return std::nullopt;
-    TRY_ASSIGN(const bool is_in_use, is_lock_time_in_use(txn));
-    if (is_in_use) return std::nullopt;
-    return refuse(proto::Answer::DATES_AHEAD,
-                  "The store's time is ahead of its clocks, so the default retention would be too "
-                  "long. `hamster status` tells the operator what to do.");
 }
 
 }  // namespace hamster::meta

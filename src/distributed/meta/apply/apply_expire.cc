@@ -16,9 +16,12 @@
 
 #include "base/planted.h"
 #include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/expiry_schedule.h"
 #include "meta/buckets/key_versions.h"
+#include "meta/buckets/recovery_hold.h"
 #include "meta/buckets/replication_queue.h"
+#include "meta/buckets/withheld_rows.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
@@ -26,10 +29,9 @@
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/site.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/site_expiry.h"
-#include "meta/transfer/site_settings.h"
-#include "meta/transfer/withheld.h"
 #include "meta/view/version_walk.h"
 
 namespace hamster::meta {

@@ -1,24 +1,17 @@
-// Reads and raises the level of the cluster. It never goes down, and rises only when every member
-// has promised to stay at the new level.
+// Raises the level of the cluster. It never goes down, and rises only when every member has
+// promised to stay at the new level.
 #include "base/encoding.h"
 #include "meta/apply/handlers.h"
 #include "meta/feed/append.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/site_settings.h"
 
 namespace hamster::meta {
 
 namespace {
 constexpr std::uint32_t kFirstUsageWork = 100;  // rows; every release must use the same number
-}
-
-Result<std::uint32_t> load_level(const Txn& txn) {
-    const std::string row = system_row("level");
-    TRY_ASSIGN(const auto level, txn.load<proto::Level>(row));
-    if (!level) return kFirstLevel;
-    if (level->level() <= kFirstLevel || level->level() > kLevel) return Txn::contradiction(row);
-    return level->level();
 }
 
 // A member that has promised the level has made its directory unusable for older releases. A member

@@ -3,8 +3,12 @@
 #include "base/assert.h"
 #include "meta/apply/handlers.h"
 #include "meta/blobs/references.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/bypasses.h"
 #include "meta/buckets/key_versions.h"
+#include "meta/buckets/quotas.h"
+#include "meta/buckets/recovery_hold.h"
+#include "meta/buckets/write_rules.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
@@ -184,20 +188,6 @@ CommandResult apply_put_tags(Txn& txn, const proto::PutTags& command) {
     if (answer.status() != Answer::OK) return answer;
     txn.last_record().set_value(text_of(command.tags()));
     txn.last_record().set_is_removed(command.tags().empty());
-    return answer;
-}
-
-CommandResult apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command) {
-    if (static_cast<std::size_t>(command.acl().grants_size()) > kMaxGrants) {
-        return refuse(Answer::INVALID_REQUEST, "too many grants");
-    }
-    const auto change = [&](const proto::BucketCounters&, proto::Version& version) {
-        *version.mutable_acl() = command.acl();
-        return std::optional<Answer>();
-    };
-    TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command),
-                                           proto::FeedRecord::OBJECT_ACL, change));
-    if (answer.status() == Answer::OK) txn.last_record().set_value(text_of(command.acl()));
     return answer;
 }
 

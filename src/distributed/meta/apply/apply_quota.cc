@@ -1,15 +1,12 @@
-// Sets quotas, and enforces them. A write is judged in the order of the log, by counters that the
-// same command changes. So a quota holds exactly, however many nodes write at once.
+// Sets quotas, which buckets/quotas.h enforces.
 //
 // A quota is accepted only when the counts that it needs are complete. The counters of a bucket and
 // the row of an owner say whether there is a quota, so that other writes look for none.
-#include <utility>
-
-#include "base/planted.h"
 #include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/usage_counts.h"
 #include "meta/schema/level.h"
-#include "meta/transfer/site_settings.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 
@@ -89,15 +86,6 @@ CommandResult set_user_quota(Txn& txn, const UserId& user, const proto::Quota& l
     return Answer{};
 }
 
-Result<std::optional<Answer>> judge_quota(const Txn& txn, QuotaOf of, const std::string& row,
-                                          const UsageAmount& used, const UsageAmount& growth) {
-    TRY_ASSIGN(const auto quota, txn.load<proto::Quota>(row));
-    if (!quota) return Txn::contradiction(row);
-    auto refusal = quota_refusal(of, *quota, used, growth);
-    if (!refusal) return std::nullopt;
-    return refuse(Answer::QUOTA_EXCEEDED, std::move(*refusal));
-}
-
 }  // namespace
 
 CommandResult apply_set_quota(Txn& txn, const proto::SetQuota& command) {
@@ -109,27 +97,6 @@ CommandResult apply_set_quota(Txn& txn, const proto::SetQuota& command) {
         return set_bucket_quota(txn, *bucket, command.limits());
     if (user && command.bucket_id().empty()) return set_user_quota(txn, *user, command.limits());
     return refuse(Answer::INVALID_REQUEST, "a quota is of one bucket or one user");
-}
-
-Result<std::optional<Answer>> put_counters_within_quotas(Txn& txn, const BucketId& bucket,
-                                                         const proto::BucketCounters& counters) {
-    TRY_ASSIGN(const Recounted recounted, replace_counters(txn, bucket, &counters));
-    const UsageAmount& growth = recounted.growth;
-    if (growth == UsageAmount{} || base::planted(base::Bug::kQuotaTooEarly)) return std::nullopt;
-    if (!counters.has_quota() && !recounted.owner.has_quota()) return std::nullopt;
-    // The first site has checked the quota, and its deletions free no space here.
-    TRY_ASSIGN(const bool follows, is_followed(txn, bucket.view()));
-    if (follows) return std::nullopt;
-    if (counters.has_quota()) {
-        const UsageAmount used =
-            growth_of(growth, amount_of(usage_of(counters)));  // before this command
-        TRY_ASSIGN(auto refusal,
-                   judge_quota(txn, QuotaOf::kBucket, quota_row(bucket), used, growth));
-        if (refusal) return refusal;
-    }
-    const auto owner = UserId::from_bytes(counters.usage().owner());
-    if (!owner || !recounted.owner.has_quota()) return std::nullopt;
-    return judge_quota(txn, QuotaOf::kUser, quota_row(*owner), amount_of(recounted.owner), growth);
 }
 
 }  // namespace hamster::meta

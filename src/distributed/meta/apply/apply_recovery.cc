@@ -5,13 +5,9 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
-
-Result<proto::Recoveries> load_recoveries(const Txn& txn) {
-    TRY_ASSIGN(auto recoveries, txn.load<proto::Recoveries>(system_row("recoveries")));
-    return std::move(recoveries).value_or(proto::Recoveries());
-}
 
 Result<void> apply_recovery(Txn& txn, const proto::Recovery& recovery, std::string_view voter) {
     TRY_ASSIGN(proto::Recoveries recoveries, load_recoveries(txn));

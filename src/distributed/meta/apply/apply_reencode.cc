@@ -10,6 +10,8 @@
 #include "meta/schema/layout.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
+#include "meta/system/backup_state.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

@@ -7,13 +7,15 @@
 #include "base/encoding.h"
 #include "meta/apply/handlers.h"
 #include "meta/blobs/references.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/key_versions.h"
 #include "meta/feed/append.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/restore.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/site.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {

@@ -11,6 +11,8 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/secret_rows.h"
+#include "meta/system/backup_state.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 
@@ -21,11 +23,6 @@ using proto::Rotation;
 
 Result<std::optional<Rotation>> load_rotation(const Txn& txn) {
     return txn.load<Rotation>(system_row("rotation"));
-}
-
-Result<proto::ClusterSecret> load_secret(const Txn& txn) {
-    TRY_ASSIGN(auto secret, txn.load<proto::ClusterSecret>(system_row("secret")));
-    return secret ? *std::move(secret) : proto::ClusterSecret{};
 }
 
 CommandResult begin_secret(Txn& txn, const proto::BeginRotation& command, Rotation rotation) {
@@ -259,15 +256,6 @@ CommandResult reseal_secrets(Txn& txn, const proto::ResealSecrets& command) {
 }
 
 }  // namespace
-
-Result<std::uint32_t> present_secret(const Txn& txn) {
-    TRY_ASSIGN(const proto::ClusterSecret secret, load_secret(txn));
-    return secret.number();
-}
-
-proto::Answer refuse_secret() {
-    return refuse(Answer::SECRET_CHANGED, "it is sealed under another cluster secret");
-}
 
 CommandResult apply_rotation(Txn& txn, const proto::Command& command) {
     if (command.has_begin_rotation()) return begin_rotation(txn, command.begin_rotation());

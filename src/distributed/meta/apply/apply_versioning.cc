@@ -3,14 +3,18 @@
 #include <algorithm>
 
 #include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/bypasses.h"
 #include "meta/buckets/key_versions.h"
+#include "meta/buckets/recovery_hold.h"
+#include "meta/buckets/write_rules.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/site.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

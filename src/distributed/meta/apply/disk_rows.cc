@@ -9,6 +9,7 @@
 #include "meta/blobs/layout_rows.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/system/system_rows.h"
 #include "placement/layout.h"
 #include "placement/profile.h"
 
@@ -120,17 +121,6 @@ CommandResult put_member(Txn& txn, const proto::Node& member) {
 }
 
 }  // namespace
-
-Result<std::vector<proto::Node>> load_members(const Txn& txn) {
-    const std::string all = table_prefix(Table::kNode);
-    TRY_ASSIGN(const auto rows, txn.scan(all, after_prefix(all), kMaxNodes));
-    std::vector<proto::Node> nodes;
-    nodes.reserve(rows.size());
-    for (const Txn::Row& row : rows) {
-        if (!nodes.emplace_back().ParseFromString(row.value)) return Txn::contradiction(row.key);
-    }
-    return nodes;
-}
 
 std::size_t count_staying_disks(std::span<const proto::Node> members) {
     std::size_t staying = 0;

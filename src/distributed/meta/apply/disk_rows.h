@@ -18,8 +18,6 @@
 
 namespace hamster::meta {
 
-// Returns all members; kContradiction if their rows are inconsistent.
-Result<std::vector<proto::Node>> load_members(const Txn& txn);
 // Counts the disks that are not being emptied. A dead one counts, because it waits for its
 // replacement.
 std::size_t count_staying_disks(std::span<const proto::Node> members);

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "meta/apply/handlers.h"
 #include "meta/blobs/blob_counts.h"
 #include "meta/blobs/master_keys.h"
 #include "meta/schema/level.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

@@ -4,9 +4,10 @@
 
 #include "base/planted.h"
 #include "crypto/body_cipher.h"
-#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/system/backup_state.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

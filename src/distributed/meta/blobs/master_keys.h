@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "base/result.h"
-#include "meta/txn/txn.h"
+#include "meta/txn/command_result.h"
 #include "proto/commands.pb.h"
 #include "proto/records.pb.h"
 
@@ -19,5 +19,11 @@ Result<std::optional<proto::Answer>> judge_unsealed(const Txn& txn, const proto:
 // Counts live bodies with this seal as they come (`more`) and go (`less`). Keys that the client
 // provides (SSE-C) are not counted.
 Result<void> count_seal(Txn& txn, const proto::Seal& seal, std::uint64_t more, std::uint64_t less);
+
+CommandResult apply_put_master_key(Txn& txn, const proto::PutMasterKey& command);
+CommandResult apply_disable_master_key(Txn& txn, const proto::DisableMasterKey& command);
+CommandResult apply_reseal(Txn& txn, const proto::Reseal& command);
+CommandResult apply_drop_master_versions(Txn& txn, const proto::DropMasterVersions& command);
+CommandResult apply_set_encryption(Txn& txn, const proto::SetEncryption& command);
 
 }  // namespace hamster::meta

@@ -6,13 +6,13 @@
 #include "base/assert.h"
 #include "base/planted.h"
 #include "erasure/stripe.h"
-#include "meta/apply/handlers.h"
 #include "meta/blobs/blob_rows.h"
 #include "meta/blobs/layout_rows.h"
 #include "meta/blobs/master_keys.h"
 #include "meta/schema/disks.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/limits.h"
+#include "meta/txn/command_result.h"
 #include "shards/store.h"
 
 namespace hamster::meta {

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "meta/apply/handlers.h"
 #include "meta/blobs/blob_rows.h"
 #include "meta/blobs/master_keys.h"
 #include "meta/blobs/new_blob.h"

@@ -9,7 +9,7 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/txn/txn.h"
+#include "meta/txn/command_result.h"
 #include "proto/commands.pb.h"
 
 namespace hamster::meta {
@@ -26,5 +26,7 @@ Result<std::optional<proto::Answer>> take_references(Txn& txn, const Parts& part
                                                      const BlobIds& shared_blobs);
 // One reference less for the blob of `part`, if it has one.
 Result<void> drop_reference(Txn& txn, const proto::Part& part);
+
+CommandResult apply_drop_garbage(Txn& txn, const proto::DropGarbage& command);
 
 }  // namespace hamster::meta

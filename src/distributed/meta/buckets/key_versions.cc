@@ -5,10 +5,15 @@
 
 #include "base/planted.h"
 #include "meta/blobs/references.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/expiry_schedule.h"
+#include "meta/buckets/link_doubts.h"
+#include "meta/buckets/recovery_hold.h"
 #include "meta/buckets/replication_queue.h"
 #include "meta/buckets/upload_watch.h"
 #include "meta/buckets/usage_counts.h"
+#include "meta/buckets/withheld_rows.h"
+#include "meta/buckets/write_rules.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/level.h"
@@ -17,8 +22,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/link_divergence.h"
-#include "meta/transfer/withheld.h"
+#include "meta/system/system_rows.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {

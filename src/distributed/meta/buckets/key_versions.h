@@ -14,8 +14,8 @@
 
 #include "base/ids.h"
 #include "base/result.h"
-#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
+#include "meta/txn/command_result.h"
 #include "meta/txn/txn.h"
 #include "proto/commands.pb.h"
 

@@ -2,8 +2,8 @@
 
 #include <string>
 
-#include "meta/apply/handlers.h"
 #include "meta/schema/level.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

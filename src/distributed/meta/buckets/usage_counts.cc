@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/schema/object_lock.h"
 
 namespace hamster::meta {

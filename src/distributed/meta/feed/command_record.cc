@@ -4,8 +4,9 @@
 
 #include <utility>
 
-#include "meta/apply/disk_rows.h"
+#include "meta/schema/disks.h"
 #include "meta/schema/keyspace.h"
+#include "meta/system/system_rows.h"
 #include "meta/view/feed_values.h"
 
 namespace hamster::meta {

@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

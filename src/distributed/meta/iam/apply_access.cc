@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "base/encoding.h"
-#include "meta/apply/handlers.h"
+#include "meta/iam/handlers.h"
 #include "meta/iam/session_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

@@ -1,9 +1,10 @@
 // Applies the commands that put and delete users and their access keys, and the one that founds the
 // cluster.
-#include "meta/apply/handlers.h"
+#include "meta/iam/handlers.h"
 #include "meta/iam/session_counts.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
+#include "meta/system/system_rows.h"
 #include "meta/view/deleted_keys.h"
 
 namespace hamster::meta {

@@ -12,6 +12,7 @@
 #include "meta/recovery/lone_vote.h"
 #include "meta/recovery/lost_store.h"
 #include "meta/recovery/restore_older.h"
+#include "meta/store/doubt_file.h"
 #include "meta/store/log_anchor.h"
 #include "meta/store/row_check.h"
 

@@ -12,6 +12,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/snapshots/checkpoint_file.h"
 #include "meta/snapshots/table_copies.h"
+#include "meta/store/doubt_file.h"
 #include "meta/view/view.h"
 #include "wal/retrying_read.h"
 

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "jobs/backoff.h"
 #include "meta/recovery/rebuild_store.h"
+#include "meta/store/doubt_file.h"
 #include "meta/store/group_files.h"
 #include "meta/store/row_check.h"
 
@@ -14,12 +15,6 @@ namespace hamster::meta {
 using runtime::Task;
 
 namespace {
-
-// beside the log, until a snapshot has arrived
-constexpr std::string_view kDoubtFile = "/in-doubt";
-// The file's content if the cause is damage; else it is empty. One byte: earlier releases do not
-// start with more.
-constexpr std::string_view kDamageMark = "d";
 
 constexpr runtime::Micros kReviewEvery = std::chrono::seconds(1);
 // By then a new leader has learned which nodes request a snapshot.
@@ -78,23 +73,6 @@ Task<void> DamageHandler::write_doubt_file(Doubt cause) {
         auto forgotten = co_await remove_doubt_file();
         if (!forgotten) LOG_WARN("meta", "{}", forgotten.error().context);
     }
-}
-
-Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir) {
-    auto noted = co_await disk->open(dir + std::string(kDoubtFile), runtime::Disk::Mode::kRead);
-    if (!noted && noted.error().code == Code::kNotFound) co_return false;
-    CO_TRY(noted);
-    co_return true;
-}
-
-Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir, kv::Store* store) {
-    const std::string path = dir + std::string(kDoubtFile);
-    auto noted = co_await runtime::read_file(&control->disk, path, kDamageMark.size());
-    if (!noted || *noted != kDamageMark) co_return Result<void>{};
-    auto verified = co_await verify_store(control, store);
-    if (!verified) co_return Result<void>{};
-    LOG_WARN("meta", "the metadata store counted as damaged, but all of it can be read now");
-    co_return co_await control->disk.remove(path);
 }
 
 Task<void> DamageHandler::load_doubt_file() {

@@ -1,61 +1,15 @@
 #include "meta/schema/held_buckets.h"
 
-#include "meta/apply/handlers.h"
-#include "meta/buckets/expiry_schedule.h"
-#include "meta/schema/keyspace.h"
-
 namespace hamster::meta {
-
-namespace {
 
 std::uint32_t count_of(const proto::Recoveries& recoveries) {
     return static_cast<std::uint32_t>(recoveries.all_size());
 }
 
-}  // namespace
-
 // A count that cannot be right holds the bucket, too.
 bool is_held(const proto::BucketCounters& counters, const proto::Recoveries& recoveries) {
     return counters.has_lock() && count_of(recoveries) > 0 &&
            counters.settled_recoveries() != count_of(recoveries);
-}
-
-Result<bool> is_held(const Txn& txn, const proto::BucketCounters& counters) {
-    if (!counters.has_lock()) return false;
-    TRY_ASSIGN(const proto::Recoveries recoveries, load_recoveries(txn));
-    return is_held(counters, recoveries);
-}
-
-Result<void> exempt_from_past_recoveries(const Txn& txn, proto::BucketCounters& counters) {
-    TRY_ASSIGN(const proto::Recoveries recoveries, load_recoveries(txn));
-    if (count_of(recoveries) > 0) counters.set_settled_recoveries(count_of(recoveries));
-    return {};
-}
-
-CommandResult apply_release_bucket(Txn& txn, const proto::ReleaseBucket& command) {
-    using proto::Answer;
-    const auto id = BucketId::from_bytes(command.bucket_id());
-    if (!id) return refuse(Answer::INVALID_REQUEST, "malformed bucket id");
-    TRY_ASSIGN(auto rows, load_bucket(txn, *id));
-    if (!rows) return refuse(Answer::NO_SUCH_BUCKET, "the bucket is gone");
-    TRY_ASSIGN(const proto::Recoveries recoveries, load_recoveries(txn));
-    if (command.recoveries() != count_of(recoveries)) {
-        return refuse(Answer::SETTING_CHANGED,
-                      "the metadata went back once more meanwhile: run the command again");
-    }
-    if (!is_held(rows->counters, recoveries)) return Answer{};
-
-    proto::BucketRelease release;
-    release.set_first(rows->counters.settled_recoveries());
-    release.set_end(command.recoveries());
-    release.set_at_ms(txn.date_ms());
-    release.set_bucket(rows->bucket.name());
-    txn.put(release_row(*id, release.end()), release);
-    rows->counters.set_settled_recoveries(release.end());
-    TRY(put_counters(txn, *id, rows->counters));
-    // What was due meanwhile has lost its note.
-    if (rows->counters.has_lifecycle()) schedule_bucket_check(txn, *id);
-    return Answer{};
 }
 
 }  // namespace hamster::meta

@@ -4,26 +4,19 @@
 // no data, so they may be removed.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
-#include "base/result.h"
 #include "proto/records.pb.h"
 
 namespace hamster::meta {
-
-class Txn;
 
 // What a client is told.
 inline constexpr std::string_view kBucketIsHeld =
     "The metadata of this store went back to an older state, so object locks may be missing. No "
     "version of this bucket can be deleted until the operator runs: hamster retention release";
 
+std::uint32_t count_of(const proto::Recoveries& recoveries);
 bool is_held(const proto::BucketCounters& counters, const proto::Recoveries& recoveries);
-
-// These two for apply.
-Result<bool> is_held(const Txn& txn, const proto::BucketCounters& counters);
-// For a bucket that gets object lock now: exempts it from all earlier recoveries, which cannot have
-// lost a lock of it.
-Result<void> exempt_from_past_recoveries(const Txn& txn, proto::BucketCounters& counters);
 
 }  // namespace hamster::meta

@@ -45,11 +45,4 @@ Result<void> check_level(const kv::Store& store, std::uint32_t known);
 // Returns the Raft membership as the store has it; the log may have a newer one.
 Result<raft::Members> members_in(const kv::Store& store, const GroupOptions& options);
 
-// Whether the replica in `dir` is marked as in doubt: it needs a snapshot before it is trusted.
-runtime::Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir);
-// Removes that mark if it came from damage and `store` now verifies. Otherwise a transient fault of
-// the storage under all nodes would leave no node to get a snapshot from.
-runtime::Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir,
-                                                kv::Store* store);
-
 }  // namespace hamster::meta

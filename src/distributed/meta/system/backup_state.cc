@@ -1,8 +1,8 @@
-// Records the newest backup of the metadata, and the changes after which that backup is no longer
-// enough (docs/adr/0030).
-#include "meta/apply/handlers.h"
+#include "meta/system/backup_state.h"
+
 #include "meta/schema/keyspace.h"
 #include "meta/schema/level.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

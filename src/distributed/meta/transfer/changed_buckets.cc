@@ -3,8 +3,10 @@
 #include <set>
 #include <string>
 
+#include "meta/buckets/bucket_rows.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site_settings.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

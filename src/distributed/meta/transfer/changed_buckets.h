@@ -6,7 +6,7 @@
 
 #include <string_view>
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/txn.h"
 #include "proto/transfer.pb.h"
 
 namespace hamster::meta {

@@ -2,13 +2,15 @@
 #include <algorithm>
 
 #include "base/planted.h"
+#include "meta/buckets/withheld_rows.h"
 #include "meta/schema/level.h"
 #include "meta/schema/lifecycle.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/freshness.h"
-#include "meta/transfer/site.h"
 #include "meta/transfer/withheld.h"
 #include "meta/view/feed_values.h"
 

@@ -4,7 +4,7 @@
 // names. Private to apply, the Raft state machine.
 #pragma once
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

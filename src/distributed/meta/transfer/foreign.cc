@@ -5,13 +5,17 @@
 #include <utility>
 
 #include "base/reached.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/bypasses.h"
+#include "meta/buckets/recovery_hold.h"
+#include "meta/buckets/write_rules.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/level.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/freshness.h"
 #include "meta/transfer/from_site.h"
 #include "meta/transfer/site_order.h"

@@ -10,6 +10,7 @@
 
 #include "meta/buckets/key_versions.h"
 #include "meta/transfer/freshness.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

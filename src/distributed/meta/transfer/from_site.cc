@@ -2,11 +2,14 @@
 
 #include <utility>
 
+#include "meta/buckets/bucket_rows.h"
+#include "meta/buckets/object_acl.h"
+#include "meta/buckets/withheld_rows.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/origin.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/site.h"
+#include "meta/system/site_rows.h"
 #include "meta/transfer/withheld.h"
 #include "meta/view/feed_values.h"
 

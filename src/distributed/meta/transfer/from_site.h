@@ -6,6 +6,7 @@
 #pragma once
 
 #include "meta/transfer/foreign.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/expiry_schedule.h"
 #include "meta/schema/keyspace.h"
 #include "meta/schema/replication.h"

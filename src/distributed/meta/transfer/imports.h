@@ -3,7 +3,7 @@
 // versions arrive in commands of their own (foreign.h). Private to apply, the Raft state machine.
 #pragma once
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

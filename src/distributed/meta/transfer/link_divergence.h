@@ -1,25 +1,13 @@
-// Tracks whether a replication link (from a bucket here to a bucket in a remote store) may have
-// diverged although nothing is pending on it. The permanent deletion of a version is never
-// replicated, so afterwards the remote may serve a different object for that key. Apply counts such
-// an event as a "doubt" of the link, and only a full comparison of the two buckets clears it.
-// Private to apply, the Raft state machine.
+// Applies the commands that clear or repair the doubts of a replication link
+// (buckets/link_doubts.h): the result of a comparison of the two buckets, and the renewal of a
+// key's current version. Private to apply, the Raft state machine.
 #pragma once
 
-#include <optional>
-#include <string>
-
-#include "meta/apply/handlers.h"
 #include "meta/schema/keyspace.h"
+#include "meta/txn/command_result.h"
 #include "meta/txn/txn.h"
 
 namespace hamster::meta {
-
-// Called before `gone`, the newest version of a key, is deleted in a bucket that has_replication.
-// Adds a doubt to each link that may diverge. If the link leads to a second site that tracks which
-// version is current, `next` is queued for it instead.
-Result<void> flag_link_divergence(Txn& txn, const BucketId& bucket, const std::string& key,
-                                  const proto::Version& gone,
-                                  const std::optional<proto::Version>& next);
 
 // Records that all versions are queued again. The differences that this cannot repair stay counted.
 void note_link_repair(const Txn& txn, proto::Link* link);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/expiry_schedule.h"
 #include "meta/buckets/replication_queue.h"
 #include "meta/schema/feed.h"
@@ -13,6 +14,7 @@
 #include "meta/schema/origin.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site_versions.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/link_divergence.h"
 #include "meta/view/version_walk.h"
 

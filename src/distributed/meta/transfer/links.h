@@ -5,8 +5,9 @@
 // apply, the Raft state machine.
 #pragma once
 
-#include "meta/apply/handlers.h"
+#include "meta/buckets/bucket_rows.h"
 #include "meta/schema/keyspace.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

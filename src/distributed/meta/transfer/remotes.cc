@@ -6,6 +6,7 @@
 #include "meta/schema/keyspace.h"
 #include "meta/schema/replication.h"
 #include "meta/schema/site.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

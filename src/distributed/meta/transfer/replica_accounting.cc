@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <string>
 
+#include "meta/buckets/bucket_rows.h"
 #include "meta/schema/level.h"
 #include "meta/schema/receipts.h"
 #include "meta/schema/site_settings.h"
-#include "meta/transfer/site.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

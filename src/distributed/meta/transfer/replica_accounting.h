@@ -5,7 +5,7 @@
 // Private to apply, the Raft state machine. Formats: docs/formats/replicas.md and sites.md.
 #pragma once
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "meta/iam/handlers.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site_settings.h"
 #include "meta/schema/site_versions.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/links.h"
 #include "meta/transfer/remotes.h"
 
@@ -261,11 +264,6 @@ CommandResult take(Txn& txn, Site& site, const ChangeSite& command) {
 
 }  // namespace
 }  // namespace site_steps
-
-Result<proto::Site> load_site(const Txn& txn) {
-    TRY_ASSIGN(auto site, txn.load<proto::Site>(site_row()));
-    return std::move(site).value_or(proto::Site());
-}
 
 CommandResult apply_change_site(Txn& txn, const proto::ChangeSite& command) {
     TRY_ASSIGN(const proto::Site before, load_site(txn));

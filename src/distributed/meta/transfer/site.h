@@ -6,19 +6,16 @@
 
 #include <optional>
 
-#include "meta/apply/handlers.h"
 #include "meta/schema/site.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 
 // site.cc
-// Returns the role ALONE if there is no row, which is always so below format level 13.
-Result<proto::Site> load_site(const Txn& txn);
 CommandResult apply_change_site(Txn& txn, const proto::ChangeSite& command);
 
 // site_news.cc
 bool may_change_description(const proto::Command& command);
-Result<proto::SiteNews> load_site_news(const Txn& txn);
 CommandResult apply_note_site(Txn& txn, const proto::NoteSite& command);
 // Called before every command. Returns a refusal if this site's role forbids it. Reads a row only
 // if the command may change settings or identities.

@@ -2,11 +2,12 @@
 
 #include <string>
 
+#include "meta/buckets/bucket_rows.h"
+#include "meta/buckets/withheld_rows.h"
 #include "meta/schema/site_settings.h"
 #include "meta/schema/site_versions.h"
-#include "meta/transfer/site.h"
-#include "meta/transfer/site_settings.h"
-#include "meta/transfer/withheld.h"
+#include "meta/system/site_rows.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/expiry_schedule.h"
 #include "meta/buckets/replication_queue.h"
 #include "meta/schema/site_versions.h"
+#include "meta/system/site_rows.h"
 #include "meta/transfer/links.h"
-#include "meta/transfer/site.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 

@@ -4,8 +4,11 @@
 
 #include "meta/schema/level.h"
 #include "meta/schema/replication.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/unsent.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 
@@ -62,11 +65,6 @@ Result<void> note_lag(const Txn& txn, const proto::NoteSite& command, proto::Sit
 }
 
 }  // namespace
-
-Result<proto::SiteNews> load_site_news(const Txn& txn) {
-    TRY_ASSIGN(auto news, txn.load<proto::SiteNews>(site_news_row()));
-    return std::move(news).value_or(proto::SiteNews());
-}
 
 CommandResult apply_note_site(Txn& txn, const proto::NoteSite& command) {
     TRY_ASSIGN(const proto::Site site, load_site(txn));

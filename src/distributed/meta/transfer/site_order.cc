@@ -3,10 +3,12 @@
 #include <optional>
 #include <utility>
 
+#include "meta/buckets/bucket_rows.h"
+#include "meta/buckets/withheld_rows.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site_versions.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/freshness.h"
-#include "meta/transfer/withheld.h"
 #include "meta/view/view.h"
 
 namespace hamster::meta {

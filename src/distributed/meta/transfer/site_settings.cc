@@ -5,9 +5,12 @@
 #include <utility>
 #include <vector>
 
+#include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/usage_counts.h"
 #include "meta/schema/level.h"
 #include "meta/schema/site_settings.h"
+#include "meta/system/site_rows.h"
+#include "meta/system/system_rows.h"
 #include "meta/transfer/changed_buckets.h"
 #include "meta/transfer/site.h"
 #include "meta/transfer/unsent.h"
@@ -166,14 +169,6 @@ CommandResult change_owner(Txn& txn, const proto::NoteFollowing& command) {
 
 }  // namespace
 }  // namespace following_parts
-
-Result<bool> is_followed(const Txn& txn, std::string_view id) {
-    TRY_ASSIGN(const proto::Site site, load_site(txn));
-    if (!is_second_site(site)) return false;
-    TRY_ASSIGN(const auto mark,
-               txn.load<proto::FollowedMark>(following_row(SiteSettingsRow::kMark, id)));
-    return mark && follows_by(*mark, site);
-}
 
 CommandResult count_revision(Txn& txn, const proto::Command& command) {
     if (!following_parts::counts(command)) return proto::Answer{};

@@ -7,7 +7,7 @@
 
 #include <string_view>
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/command_result.h"
 
 namespace hamster::meta {
 
@@ -19,8 +19,5 @@ CommandResult apply_note_following(Txn& txn, const proto::NoteFollowing& command
 CommandResult count_revision(Txn& txn, const proto::Command& command);
 // Called when the format level rises: a second site then accepts what it could not store before.
 Result<void> count_new_level(Txn& txn);
-
-// Whether this is a second site, and the bucket or identity `id` is replicated from the first.
-Result<bool> is_followed(const Txn& txn, std::string_view id);
 
 }  // namespace hamster::meta

@@ -6,6 +6,7 @@
 #include "meta/schema/level.h"
 #include "meta/schema/site.h"
 #include "meta/schema/site_settings.h"
+#include "meta/system/system_rows.h"
 
 namespace hamster::meta {
 

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "meta/apply/handlers.h"
+#include "meta/txn/txn.h"
 
 namespace hamster::meta {
 

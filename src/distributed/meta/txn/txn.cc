@@ -10,6 +10,7 @@
 #include "kv/cold_reads.h"
 #include "meta/counts/census_rows.h"
 #include "meta/counts/state_sum.h"
+#include "meta/schema/contradiction.h"
 #include "meta/schema/keyspace.h"
 #include "meta/view/blob_walk.h"
 
@@ -168,10 +169,7 @@ Result<void> Txn::commit() {
     return staging_.store().write(*batch);
 }
 
-std::unexpected<Error> Txn::contradiction(std::string_view row) {
-    const std::string hex = base::hex_encode(base::as_bytes(row.substr(0, 64)));
-    return fail(Code::kContradiction, "metadata row " + hex + " does not fit the others");
-}
+std::unexpected<Error> Txn::contradiction(std::string_view row) { return contradiction_in(row); }
 
 Result<std::uint64_t> Txn::recount(std::string_view row, std::uint64_t count, std::uint64_t more,
                                    std::uint64_t less) {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "meta/txn/txn.h"
+#include "meta/schema/contradiction.h"
 #include "meta/view/outline.h"
 
 namespace hamster::meta {
@@ -43,7 +43,7 @@ void VersionWalk::skip_key(std::string_view key) {
 
 Result<bool> VersionWalk::at_new_key() {
     auto row = split_keyed_row(it_->key());
-    if (!row) return Txn::contradiction(it_->key());
+    if (!row) return contradiction_in(it_->key());
     row_id_ = id_of(row->id);
     if (in_key_ && row->key == key_) return false;
     key_ = std::move(row->key);
@@ -62,7 +62,7 @@ Result<void> VersionWalk::load_null() {
     const std::string row = version_row(bucket_, key_, VersionId{});
     TRY_ASSIGN(const auto bytes, snapshot_.get(row));
     if (!bytes) return {};
-    if (!parse(row, *bytes, &null_.emplace())) return Txn::contradiction(row);
+    if (!parse(row, *bytes, &null_.emplace())) return contradiction_in(row);
     return {};
 }
 
@@ -87,7 +87,7 @@ Result<void> VersionWalk::resume(const std::string& key, const VersionId& after)
     } else if (null_) {
         null_listed_ = true;
         const auto order = VersionId::from_bytes(null_->order());
-        if (!order) return Txn::contradiction(version_row(bucket_, key, VersionId{}));
+        if (!order) return contradiction_in(version_row(bucket_, key, VersionId{}));
         from = version_row(bucket_, key, *order) + '\0';
     }
     if (null_listed_) null_.reset();
@@ -102,7 +102,7 @@ Result<void> VersionWalk::resume_listing(const std::string& key, const VersionId
     in_key_ = null_ || !marker.is_zero();
     if (!in_key_) return {};
     const auto place = marker.is_zero() ? VersionId::from_bytes(null_->order()) : marker;
-    if (!place) return Txn::contradiction(version_row(bucket_, key, VersionId{}));
+    if (!place) return contradiction_in(version_row(bucket_, key, VersionId{}));
     null_listed_ = null_ && null_->order() >= place->view();
     if (null_listed_) null_.reset();
     const std::string from = version_row(bucket_, key, *place) + '\0';
@@ -132,7 +132,7 @@ Result<std::optional<VersionEntry>> VersionWalk::take() {
     }
     proto::Version version;
     if (!parse(it_->key(), it_->value(), &version)) {
-        return Txn::contradiction(it_->key());
+        return contradiction_in(it_->key());
     }
     it_->next();
     return entry(std::move(version));

@@ -1,0 +1,12 @@
+// Replaces the ACL of one version. Clients do that by a command. The second site of a pairing does
+// it too, for a change that its first site has sent (transfer/from_site.h). Private to apply, the
+// Raft state machine.
+#pragma once
+
+#include "meta/txn/command_result.h"
+
+namespace hamster::meta {
+
+CommandResult apply_put_object_acl(Txn& txn, const proto::PutObjectAcl& command);
+
+}  // namespace hamster::meta

@@ -1,0 +1,17 @@
+// Enforces the quotas of buckets and of their owners. A write is judged in the order of the log, by
+// counters that the same command changes. So a quota holds exactly, however many nodes write at
+// once. Private to apply, the Raft state machine.
+#pragma once
+
+#include <optional>
+
+#include "base/ids.h"
+#include "meta/txn/command_result.h"
+
+namespace hamster::meta {
+
+// Like put_counters(), but returns a refusal if the counters have grown beyond a quota.
+Result<std::optional<proto::Answer>> put_counters_within_quotas(
+    Txn& txn, const base::BucketId& bucket, const proto::BucketCounters& counters);
+
+}  // namespace hamster::meta

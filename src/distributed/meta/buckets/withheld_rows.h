@@ -1,0 +1,42 @@
+// Replicated changes that wait for the operator's consent. A second site (the read-only replica of
+// a pairing) does not trust the first site with changes that could unlock, expire or publish a
+// version. It stores such a change in a `Withheld` row, and counts it in the bucket's `SiteBucket`
+// row. In all functions, `kinds` is a mask of the kWithheld bits (schema/site_versions.h). Private
+// to apply, the Raft state machine.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/result.h"
+#include "meta/schema/keyspace.h"
+#include "meta/txn/txn.h"
+
+namespace hamster::meta {
+
+// Returns the bucket's row as it applies to consent_pairing(); an empty one if there is no row.
+Result<proto::SiteBucket> load_site_bucket(const Txn& txn, const BucketId& bucket);
+// Withholds these `kinds` of the change, replacing what was withheld for its version before. With
+// 0, nothing stays withheld.
+Result<void> withhold(Txn& txn, const BucketId& bucket, const proto::FollowForeign& change,
+                      std::uint32_t kinds);
+Result<void> forget_withheld(Txn& txn, const BucketId& bucket, const std::string& row);
+// After a promotion, a local change of this `kind` supersedes the same part of a withheld change.
+Result<void> supersede_withheld(Txn& txn, const BucketId& bucket, const std::string& key,
+                                const proto::Version& version, proto::FeedRecord::Kind kind);
+// Schedules the withheld changes to be evaluated again, because the bucket's settings have changed
+// or the bucket was deleted.
+Result<void> review_withheld(Txn& txn, const BucketId& bucket);
+
+// The steps of the above, which the operator's decisions (transfer/withheld.h) take too.
+namespace withholding {
+
+void begin_review(proto::SiteBucket* state);
+// Erases the row instead if nothing is withheld or allowed.
+void store(Txn& txn, const BucketId& bucket, proto::SiteBucket state);
+void count_in(const proto::Withheld& row, proto::SiteBucket* state);
+void count_out(const proto::Withheld& row, proto::SiteBucket* state);
+
+}  // namespace withholding
+
+}  // namespace hamster::meta

@@ -1,0 +1,36 @@
+// The handlers of the commands that change users, access keys, sessions and IAM entities, grouped
+// by the file that defines them. The pairing of sites calls some of them too, for the user by which
+// the other site signs in. Private to apply, the Raft state machine.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "meta/txn/command_result.h"
+
+namespace hamster::meta {
+
+// apply_access.cc
+CommandResult apply_change_access(Txn& txn, const proto::ChangeAccess& command);
+CommandResult apply_put_session(Txn& txn, const proto::PutSession& command);
+CommandResult apply_end_session(Txn& txn, const proto::EndSession& command);
+CommandResult apply_note_key_uses(Txn& txn, const proto::NoteKeyUses& command);
+// The last step of every change of users, keys and IAM entities. It advances their revision, so
+// that changes planned against the old one are refused.
+CommandResult next_access_revision(Txn& txn);
+
+// apply_identity.cc
+CommandResult apply_put_user(Txn& txn, const proto::PutUser& command);
+CommandResult apply_delete_user(Txn& txn, const proto::DeleteUser& command);
+CommandResult apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& command);
+// `value`: of the row, which may be unreadable.
+Result<void> erase_credential(Txn& txn, const std::string& row, const std::string& value);
+CommandResult apply_put_credential(Txn& txn, const proto::PutCredential& command);
+CommandResult apply_delete_credential(Txn& txn, const proto::DeleteCredential& command);
+CommandResult apply_found_cluster(Txn& txn, const proto::FoundCluster& command);
+// Returns the next `stopped_ms` of a user or key; its sessions end when that changes. `given` is
+// the command's value, or 0. `switches`: it is being enabled or disabled.
+Result<std::uint64_t> next_stopped_ms(const Txn& txn, std::uint64_t old, std::uint64_t given,
+                                      bool switches);
+
+}  // namespace hamster::meta

@@ -1,0 +1,27 @@
+#include "meta/store/doubt_file.h"
+
+#include "base/log.h"
+#include "meta/store/row_check.h"
+
+namespace hamster::meta {
+
+using runtime::Task;
+
+Task<Result<bool>> is_noted_in_doubt(runtime::Disk* disk, std::string dir) {
+    auto noted = co_await disk->open(dir + std::string(kDoubtFile), runtime::Disk::Mode::kRead);
+    if (!noted && noted.error().code == Code::kNotFound) co_return false;
+    CO_TRY(noted);
+    co_return true;
+}
+
+Task<Result<void>> review_noted_damage(runtime::World* control, std::string dir, kv::Store* store) {
+    const std::string path = dir + std::string(kDoubtFile);
+    auto noted = co_await runtime::read_file(&control->disk, path, kDamageMark.size());
+    if (!noted || *noted != kDamageMark) co_return Result<void>{};
+    auto verified = co_await verify_store(control, store);
+    if (!verified) co_return Result<void>{};
+    LOG_WARN("meta", "the metadata store counted as damaged, but all of it can be read now");
+    co_return co_await control->disk.remove(path);
+}
+
+}  // namespace hamster::meta
