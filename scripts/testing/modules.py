@@ -12,6 +12,47 @@ LAYERS = {
 MODULES = [module for modules in LAYERS.values() for module in modules]
 FOLDERS = {module: f"src/{layer}/{module}" for layer, some in LAYERS.items() for module in some}
 
+# The folders of large modules, and the files beside those folders, from the top down. Each may
+# include only those that stand after it. The README.md of the layer says what they are for.
+PARTS = {
+    "cluster": [
+        "rollback",
+        "cluster",
+        "forming",
+        "membership",
+        "rotation",
+        "layout",
+        "voters",
+        "transport",
+        "identity",
+        "host",
+        "trust",
+    ],
+    "meta": [
+        "replica",
+        "recovery",
+        "snapshots",
+        "store",
+        "group",
+        "apply",
+        "transfer",
+        "iam",
+        "feed",
+        "buckets",
+        "blobs",
+        "system",
+        "txn",
+        "counts",
+        "view",
+        "schema",
+    ],
+}
+
+
+def part_of(path: str) -> str:
+    """`path` is relative to its module. "view/feed.h" gives "view", and "group.h" gives "group"."""
+    return path.split("/")[0].split(".")[0]
+
 
 def module_of(path: str) -> str | None:
     """`path` is relative to the root of the clone. None: it lies in no module."""
