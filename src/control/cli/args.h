@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/exit.h"
 
 namespace hamster::cli {
 
@@ -50,8 +51,7 @@ struct Alias {
 class Args;
 struct Endpoint;
 class Sources;
-struct Terminal;
-using Run = int (*)(const Args& args, Terminal& terminal);
+using Run = Exit (*)(const Args& args, Terminal& terminal);
 
 // Which settings a subcommand takes from environment variables and the configuration file
 // (config/configure.h).

@@ -27,4 +27,8 @@ bool confirm(const std::string& question, std::string_view flag, Terminal& termi
     return false;
 }
 
+bool is_confirmed(const Args& args, Terminal& terminal, const std::string& question) {
+    return args.is_on("force") || confirm(question, "-force", terminal);
+}
+
 }  // namespace hamster::cli

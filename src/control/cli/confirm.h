@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "cli/args.h"
 #include "cli/terminal.h"
 
 namespace hamster::cli {
@@ -13,5 +14,8 @@ namespace hamster::cli {
 // `question` ends with "[y/N] ". Without a terminal it returns false, and names `flag` as the way
 // to confirm.
 bool confirm(const std::string& question, std::string_view flag, Terminal& terminal);
+
+// Asks, unless -force is given.
+bool is_confirmed(const Args& args, Terminal& terminal, const std::string& question);
 
 }  // namespace hamster::cli

@@ -179,9 +179,4 @@ int show(const Args& args, Terminal& terminal, const json::value& json, std::str
     return kExitOk;
 }
 
-int report_failure(Terminal& terminal, const Error& error) {
-    return report_error(terminal, error,
-                        error.code == Code::kUnavailable ? kExitNotRunning : kExitFailed);
-}
-
 }  // namespace hamster::cli

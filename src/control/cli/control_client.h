@@ -69,21 +69,17 @@ Result<Reply<Answer>> ask(const Args& args, admin::Handler<Parts, Request, Answe
     return Reply<Answer>{std::move(answer), std::move(json)};
 }
 
-// Prints the error and returns the exit code: kExitNotRunning if no node is running.
-int report_failure(Terminal& terminal, const Error& error);
-
 // Prints `json` with -json, or else `text`, and a line feed. Returns kExitOk.
 int show(const Args& args, Terminal& terminal, const boost::json::value& json,
          std::string_view text);
 
 // Implements a subcommand that is a single request. `text_of` formats the response for people.
 template <class Parts, class Request, class Answer, class TextOf>
-int ask_and_show(const Args& args, Terminal& terminal,
-                 admin::Handler<Parts, Request, Answer> handler,
-                 std::type_identity_t<Request> request, TextOf text_of) {
-    const auto reply = ask(args, handler, std::move(request));
-    if (!reply) return report_failure(terminal, reply.error());
-    return show(args, terminal, reply->as_sent, text_of(*reply));
+Exit ask_and_show(const Args& args, Terminal& terminal,
+                  admin::Handler<Parts, Request, Answer> handler,
+                  std::type_identity_t<Request> request, TextOf text_of) {
+    TRY_ASSIGN(const auto reply, ask(args, handler, std::move(request)));
+    return show(args, terminal, reply.as_sent, text_of(reply));
 }
 
 // For ask_and_show().

@@ -38,22 +38,25 @@ runtime::Task<int> check_and_work(Offline offline, Terminal* terminal, const Off
     auto found = co_await check_as_fitting_user(&offline);
     if (!found) co_return report_error(*terminal, found.error());
     offline.labelled = std::move(*found);
-    co_return co_await (*work)(&offline);
+    const Result<int> outcome = co_await (*work)(&offline);
+    co_return outcome ? *outcome : report_error(*terminal, outcome.error());
 }
 
-runtime::Task<int> open_and_work(Offline offline, Absent absent, Terminal* terminal,
-                                 const OfflineWork* work) {
+runtime::Task<Result<int>> open_and_work(Offline offline, Absent absent, Terminal* terminal,
+                                         const OfflineWork* work) {
     runtime::World* const process = &offline.loops->control();
     disks::SetOptions wanted = node::set_options(process, offline.disks);
     wanted.may_make = absent == Absent::kCreate;
     wanted.check_mounted = [](const std::string& path) {
         return runtime::real::check_mounted(path);
     };
-    auto set = co_await disks::DiskSet::open(process, &offline.loops->drives(), std::move(wanted));
-    if (!set) co_return report_error(*terminal, set.error());
-    offline.disks.set = set->get();
-    offline.world = (*set)->world();
-    co_return co_await (*work)(&offline);
+    CO_TRY_ASSIGN(const auto set, co_await disks::DiskSet::open(process, &offline.loops->drives(),
+                                                                std::move(wanted)));
+    offline.disks.set = set.get();
+    offline.world = set->world();
+    // The error is printed here, so that it does not wait until a failing disk is closed.
+    const Result<int> outcome = co_await (*work)(&offline);
+    co_return outcome ? *outcome : report_error(*terminal, outcome.error());
 }
 
 }  // namespace

@@ -26,8 +26,8 @@ struct Offline {
     runtime::World* world =
         nullptr;  // of the node; with `disks.set`, only in run_with_open_disks()
 };
-// Returns the exit code.
-using OfflineWork = std::function<runtime::Task<int>(const Offline*)>;
+// Returns the exit code. An error is printed, and exits with kExitFailed whatever its code is.
+using OfflineWork = std::function<runtime::Task<Result<int>>(const Offline*)>;
 
 // Runs `work`, if this user may use the disks. It opens and locks none of them.
 int run_without_opening_disks(const Args& args, Terminal& terminal, const OfflineWork& work);

@@ -107,17 +107,22 @@ Result<Terminal> complete(const Verb& verb, Args& args, const Terminal& terminal
     return configured;
 }
 
+int run_and_report(const Verb& verb, const Args& args, Terminal& terminal) {
+    return report_exit(terminal, verb.run(args, terminal));
+}
+
 int run_remotely(const Verb& verb, const Args& args, const Terminal& terminal) {
     GuardedOutput out(&terminal.out);
     GuardedOutput err(&terminal.err);
     // Programs must get every key as it is.
     const bool is_for_programs = args.was_given("json") || args.was_given("csv");
     Terminal guarded{is_for_programs ? terminal.out : out, err, terminal.env};
-    return verb.run(args, guarded);
+    return run_and_report(verb, args, guarded);
 }
 
 int run_here_or_remotely(const Verb& verb, const Args& args, Terminal& terminal) {
-    return args.endpoint == nullptr ? verb.run(args, terminal) : run_remotely(verb, args, terminal);
+    return args.endpoint == nullptr ? run_and_report(verb, args, terminal)
+                                    : run_remotely(verb, args, terminal);
 }
 
 // Whatever a verb prints on a terminal passes one guard, so none can forget a field. Files and

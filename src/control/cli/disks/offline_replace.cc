@@ -28,8 +28,8 @@ std::string replacement_question(const node::MissingDisk& old) {
         old.number, old.path, base::iso8601(old.others_last_used_ms));
 }
 
-runtime::Task<int> ask_and_replace(const Offline* offline, const Args* args, Terminal* terminal,
-                                   std::string disk, std::string path) {
+runtime::Task<Result<int>> ask_and_replace(const Offline* offline, const Args* args,
+                                           Terminal* terminal, std::string disk, std::string path) {
     node::Process process{&offline->loops->control(), {}, &offline->loops->drives(), nullptr};
     process.check_mounted = [](const std::string& at) { return runtime::real::check_mounted(at); };
     const auto old = co_await node::find_missing_disk(process, offline->disks, disk);
@@ -48,7 +48,7 @@ runtime::Task<int> ask_and_replace(const Offline* offline, const Args* args, Ter
         co_await node::replace_missing_disk(process, offline->disks, old->number, path);
     log_offline_change(*terminal, "ReplaceDisk", {{"disk", disk}, {"path", path}},
                        added ? nullptr : &added.error());
-    if (!added) co_return report_error(*terminal, added.error());
+    CO_TRY(added);
     const admin::AddedDisk answer{.disk = fmt::format("d{}", added->number),
                                   .disk_id = added->id.hex(),
                                   .path = added->path,

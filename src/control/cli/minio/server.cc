@@ -170,17 +170,15 @@ Result<std::optional<int>> serve_store(const Args& args, const Terminal& termina
     hooks.on_ready = [&](const node::Options& options) {
         if (!args.is_on("quiet")) say_api(options, is_json, terminal);
     };
-    const int code = run_serve_with(own.args, own.terminal, hooks);
+    const int code = report_exit(own.terminal, run_serve_with(own.args, own.terminal, hooks));
     return was_mistaken ? std::nullopt : std::optional(code);
 }
 
-int run_server(const Args& args, Terminal& terminal) {
-    auto store = find_store(args, terminal);
-    if (!store) return report_error(terminal, store.error(), kExitUsage);
+Exit run_server(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto store, or_exit(kExitUsage, find_store(args, terminal)));
     while (true) {  // twice at most
-        const auto ended = serve_store(args, terminal, &*store);
-        if (!ended) return report_error(terminal, ended.error(), kExitUsage);
-        if (const std::optional<int> code = *ended) return *code;
+        TRY_ASSIGN(const auto ended, or_exit(kExitUsage, serve_store(args, terminal, &store)));
+        if (const std::optional<int> code = ended) return *code;
         LOG_INFO("cli", "the node starts again, now that it knows its store");
     }
 }

@@ -16,29 +16,28 @@ namespace hamster::cli {
 
 namespace {
 
-int run_completion(const Args& args, Terminal& terminal) {
+Exit run_completion(const Args& args, Terminal& terminal) {
     const auto script = completion(verbs(), base::lower_case(args.operands()[0]));
     if (!script) {
-        terminal.err << "hamster: there are completions for bash, zsh and fish\n";
-        return kExitUsage;
+        return fail_usage("there are completions for bash, zsh and fish");
     }
     terminal.out << *script;
     return kExitOk;
 }
 
-int run_manual(const Args& /*args*/, Terminal& terminal) {
+Exit run_manual(const Args& /*args*/, Terminal& terminal) {
     terminal.out << man_page(node::version());
     return kExitOk;
 }
 
-int run_openapi(const Args& args, Terminal& terminal) {
+Exit run_openapi(const Args& args, Terminal& terminal) {
     terminal.out << (args.is_on("console") ? admin::openapi_of(console::routes())
                                            : admin::openapi())
                  << "\n";
     return kExitOk;
 }
 
-int run_version(const Args& args, Terminal& terminal) {
+Exit run_version(const Args& args, Terminal& terminal) {
     if (args.is_on("json")) {
         terminal.out << fmt::format("{{\"version\":\"{}\",\"libraries\":{}}}\n", node::version(),
                                     libraries_json());

@@ -88,102 +88,96 @@ std::vector<std::string> between_commas(const std::string& text) {
     return out;
 }
 
-int run_policy_list(const Args& args, Terminal& terminal) {
+Exit run_policy_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_policies, {}, policies_text);
 }
 
-int run_policy_show(const Args& args, Terminal& terminal) {
-    const auto answer = ask(args, admin::list_policies);
-    if (!answer) return report_failure(terminal, answer.error());
-    for (std::size_t i = 0; i < answer->policies.size(); ++i) {
-        const admin::PolicyInfo& policy = answer->policies[i];
+Exit run_policy_show(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto answer, ask(args, admin::list_policies));
+    for (std::size_t i = 0; i < answer.policies.size(); ++i) {
+        const admin::PolicyInfo& policy = answer.policies[i];
         if (policy.name != args.operands()[0]) continue;
-        return show(args, terminal, answer->list_as_sent("policies")[i], policy.document);
+        return show(args, terminal, answer.list_as_sent("policies")[i], policy.document);
     }
-    return report_failure(terminal, {Code::kNotFound, "there is no such policy"});
+    return fail(Code::kNotFound, "there is no such policy");
 }
 
-int run_policy_create(const Args& args, Terminal& terminal) {
-    const auto text = read_policy(args.operands()[1], terminal);
-    if (!text) return report_failure(terminal, text.error());
+Exit run_policy_create(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto text, read_policy(args.operands()[1], terminal));
     return ask_and_show(args, terminal, admin::put_policy,
-                        {.name = args.operands()[0], .document = *text}, noted_text);
+                        {.name = args.operands()[0], .document = text}, noted_text);
 }
 
-int run_policy_delete(const Args& args, Terminal& terminal) {
+Exit run_policy_delete(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::delete_policy, {.name = args.operands()[0]},
                         noted_text);
 }
 
-int run_policy_attach(const Args& args, Terminal& terminal) {
+Exit run_policy_attach(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::attach_policy,
                         {.name = args.operands()[1], .user = args.operands()[0]}, noted_text);
 }
 
-int run_policy_detach(const Args& args, Terminal& terminal) {
+Exit run_policy_detach(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::detach_policy,
                         {.name = args.operands()[1], .user = args.operands()[0]}, noted_text);
 }
 
-int run_policy_test(const Args& args, Terminal& terminal) {
+Exit run_policy_test(const Args& args, Terminal& terminal) {
     admin::PolicyTestRequest wanted{.user = args.at("user"),
                                     .action = args.at("action"),
                                     .resource = args.value("resource").value_or("")};
     if (!args.value("resource") && !access::is_admin_action(wanted.action)) {
-        return report_error(terminal,
-                            {Code::kInvalid, "-resource is required, except for admin: actions"},
-                            kExitUsage);
+        return fail_usage("-resource is required, except for admin: actions");
     }
     for (const std::string& fact : between_commas(args.value("context").value_or(""))) {
         const std::size_t equals = fact.find('=');
         if (equals == std::string::npos) {
-            return report_error(terminal, {Code::kInvalid, "-context is KEY=VALUE,KEY=VALUE"},
-                                kExitUsage);
+            return fail_usage("-context is KEY=VALUE,KEY=VALUE");
         }
         wanted.context.push_back({fact.substr(0, equals), fact.substr(equals + 1)});
     }
-    const auto answer = ask(args, admin::test_policies, wanted);
-    if (!answer) return report_failure(terminal, answer.error());
-    show(args, terminal, answer->as_sent,
-         fmt::format("{}: {}", answer->allowed ? "allowed" : "denied", answer->why));
-    return answer->allowed ? kExitOk : kExitFailed;
+    TRY_ASSIGN(const auto answer, ask(args, admin::test_policies, wanted));
+    show(args, terminal, answer.as_sent,
+         fmt::format("{}: {}", answer.allowed ? "allowed" : "denied", answer.why));
+    return answer.allowed ? kExitOk : kExitFailed;
 }
 
-int run_group_list(const Args& args, Terminal& terminal) {
+Exit run_group_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_groups, {}, groups_text);
 }
 
-int run_group_create(const Args& args, Terminal& terminal) {
+Exit run_group_create(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::create_group, {.name = args.operands()[0]},
                         noted_text);
 }
 
-int run_group_delete(const Args& args, Terminal& terminal) {
+Exit run_group_delete(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::delete_group, {.name = args.operands()[0]},
                         noted_text);
 }
 
-int run_group_add(const Args& args, Terminal& terminal) {
+Exit run_group_add(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::add_to_group,
                         {.name = args.operands()[0], .user = args.operands()[1]}, noted_text);
 }
 
-int run_group_remove(const Args& args, Terminal& terminal) {
+Exit run_group_remove(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::remove_from_group,
                         {.name = args.operands()[0], .user = args.operands()[1]}, noted_text);
 }
 
-int run_group_attach(const Args& args, Terminal& terminal) {
+Exit run_group_attach(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::attach_policy,
                         {.name = args.operands()[1], .group = args.operands()[0]}, noted_text);
 }
 
-int run_group_detach(const Args& args, Terminal& terminal) {
+Exit run_group_detach(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::detach_policy,
                         {.name = args.operands()[1], .group = args.operands()[0]}, noted_text);
 }
 
-int run_oidc_list(const Args& args, Terminal& terminal) {
+Exit run_oidc_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_providers, {}, providers_text);
 }
 
@@ -226,30 +220,27 @@ bool has_ignored_sign_on(const Args& args, const admin::SignOnChange& change) {
            });
 }
 
-int run_oidc_add(const Args& args, Terminal& terminal) {
-    const auto keys = args.was_given("jwks") ? read_document(args.at("jwks")) : std::string();
-    if (!keys) return report_failure(terminal, keys.error());
-    const auto sign_on = sign_on_change(args);
-    if (!sign_on) return report_failure(terminal, sign_on.error());
-    const auto rules = token_rules_in(args);
-    if (!rules) return report_failure(terminal, rules.error());
-    const auto answer = ask(args, admin::put_provider,
-                            {.name = args.operands()[0],
-                             .audiences = between_commas(args.at("audience")),
-                             .keys = *keys,
-                             .sign_on = *sign_on,
-                             .token_rules = *rules,
-                             .force = args.is_on("force") ? std::optional(true) : std::nullopt});
-    if (!answer) return report_failure(terminal, answer.error());
-    if (has_ignored_sign_on(args, *sign_on)) {
-        return report_failure(
-            terminal, {Code::kInvalid,
-                       "the provider is added, but this node has no single sign-on: upgrade it"});
+Exit run_oidc_add(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto keys,
+               args.was_given("jwks") ? read_document(args.at("jwks")) : std::string());
+    TRY_ASSIGN(const auto sign_on, sign_on_change(args));
+    TRY_ASSIGN(const auto rules, token_rules_in(args));
+    TRY_ASSIGN(const auto answer,
+               ask(args, admin::put_provider,
+                   {.name = args.operands()[0],
+                    .audiences = between_commas(args.at("audience")),
+                    .keys = keys,
+                    .sign_on = sign_on,
+                    .token_rules = rules,
+                    .force = args.is_on("force") ? std::optional(true) : std::nullopt}));
+    if (has_ignored_sign_on(args, sign_on)) {
+        return fail(Code::kInvalid,
+                    "the provider is added, but this node has no single sign-on: upgrade it");
     }
-    return show(args, terminal, answer->as_sent, noted_text(*answer));
+    return show(args, terminal, answer.as_sent, noted_text(answer));
 }
 
-int run_oidc_remove(const Args& args, Terminal& terminal) {
+Exit run_oidc_remove(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::delete_provider, {.name = args.operands()[0]},
                         noted_text);
 }

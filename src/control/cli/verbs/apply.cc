@@ -40,14 +40,13 @@ std::string applied_text(const admin::AppliedDeclaration& applied, bool is_dry_r
     return without_controls(text);
 }
 
-int run_apply(const Args& args, Terminal& terminal) {
-    auto file = read_declared_file(args.operands()[0], terminal);
-    if (!file) return report_error(terminal, file.error());
+Exit run_apply(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto file, or_exit(kExitFailed, read_declared_file(args.operands()[0], terminal)));
     const bool is_dry_run = args.is_on("dry-run");
     return ask_and_show(args, terminal, admin::apply_file,
-                        {.text = std::move(file->text),
-                         .secrets = std::move(file->secrets),
-                         .source = escape_for_display(file->source),
+                        {.text = std::move(file.text),
+                         .secrets = std::move(file.secrets),
+                         .source = escape_for_display(file.source),
                          .dry_run = is_dry_run,
                          .force = args.is_on("force")},
                         [is_dry_run](const admin::AppliedDeclaration& applied) {

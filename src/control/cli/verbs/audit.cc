@@ -113,7 +113,7 @@ class AuditOutput {
     }
 
     // The exit code.
-    int end(const Reply<admin::AuditPage>& last) {
+    Exit end(const Reply<admin::AuditPage>& last) {
         if (args_->is_on("json")) {
             terminal_->out << fmt::format(
                 "],\n\"complete\":{},\"unreadable\":{},\"recoveries\":{},\"feed\":{}}}\n",
@@ -126,11 +126,9 @@ class AuditOutput {
         }
         if (const auto code = end_of_output(*terminal_)) return *code;
         if (unreadable_ == 0) return kExitOk;
-        return report_error(
-            *terminal_,
-            {Code::kCorrupt,
-             fmt::format("the answer lacks {} that this node cannot read. Ask another node",
-                         base::count_text(unreadable_, "damaged record"))});
+        return fail(Code::kCorrupt,
+                    fmt::format("the answer lacks {} that this node cannot read. Ask another node",
+                                base::count_text(unreadable_, "damaged record")));
     }
 
   private:
@@ -160,27 +158,26 @@ class AuditOutput {
     std::uint64_t unreadable_ = 0;
 };
 
-int run_audit(const Args& args, Terminal& terminal) {
-    auto request = audit_request_in(args);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
+Exit run_audit(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, audit_request_in(args)));
     auto progress_at = std::chrono::steady_clock::now() + kPollEvery;
-    auto page = ask(args, admin::search_audit, *request);
-    if (!page) return report_failure(terminal, page.error());
+    auto page = ask(args, admin::search_audit, request);
+    TRY(page);
     if (page->bucket_exists == false) {
         terminal.err << fmt::format("hamster: warning: there is no bucket {} now\n",
-                                    escape_for_display(request->bucket));
+                                    escape_for_display(request.bucket));
     }
     AuditOutput output(&args, &terminal);
     ProgressLine progress(&terminal);
     // `2h` means the same on each page.
-    request->since = page->since.value_or("");
-    request->until = page->until.value_or("");
+    request.since = page->since.value_or("");
+    request.until = page->until.value_or("");
     while (true) {
         progress.clear();
-        if (!page) return report_failure(terminal, page.error());
+        TRY(page);
         output.add(*page);
-        request->limit -= std::min<std::uint64_t>(request->limit, page->records.size());
-        if (!page->next || request->limit == 0) return output.end(*page);
+        request.limit -= std::min<std::uint64_t>(request.limit, page->records.size());
+        if (!page->next || request.limit == 0) return output.end(*page);
         if (const auto code = end_of_output(terminal)) return *code;
         if (std::chrono::steady_clock::now() >= progress_at) {
             progress.show(fmt::format("searched back to {}; the feed begins at {}",
@@ -188,8 +185,8 @@ int run_audit(const Args& args, Terminal& terminal) {
                                       page->feed.oldest.value_or("?")));
             if (!progress.is_on_terminal()) progress_at += kPollEvery;
         }
-        request->before = page->next;
-        page = ask(args, admin::search_audit, *request);
+        request.before = page->next;
+        page = ask(args, admin::search_audit, request);
     }
 }
 

@@ -99,16 +99,15 @@ Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& ter
     return request;
 }
 
-int run_audit_export(const Args& args, Terminal& terminal) {
+Exit run_audit_export(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal,
                         args.is_on("off") ? admin::stop_audit_export : admin::get_audit_export, {},
                         export_text);
 }
 
-int run_audit_export_set(const Args& args, Terminal& terminal) {
-    auto request = export_request(args, terminal);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
-    return ask_and_show(args, terminal, admin::set_audit_export, std::move(*request),
+Exit run_audit_export_set(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, export_request(args, terminal)));
+    return ask_and_show(args, terminal, admin::set_audit_export, std::move(request),
                         new_export_text);
 }
 

@@ -22,12 +22,11 @@ std::string audit_reads_text(const admin::AuditReads& answer) {
         answer.bucket);
 }
 
-int run_audit_reads(const Args& args, Terminal& terminal) {
+Exit run_audit_reads(const Args& args, Terminal& terminal) {
     const auto& operands = args.operands();
     const std::string choice = base::lower_case(operands[1]);
     if (choice != "on" && choice != "off" && choice != "show") {
-        return report_error(terminal, {Code::kInvalid, "write on, off or show after the bucket"},
-                            kExitUsage);
+        return fail_usage("write on, off or show after the bucket");
     }
     const std::string action = choice == "show" ? "look" : choice;
     return ask_and_show(args, terminal, admin::set_audit_reads, {operands[0], action},

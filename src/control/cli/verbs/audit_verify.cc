@@ -236,19 +236,17 @@ boost::json::value verdict_json(const feed::Verdict& verdict, const FoundFiles& 
                                {"findings", std::move(findings)}};
 }
 
-int run_audit_verify(const Args& args, Terminal& terminal) {
-    const auto keys = trusted_keys(args);
-    if (!keys) return report_error(terminal, keys.error(), kExitUsage);
-    const auto found = find_audit_files(args.operands());
-    if (!found) return report_error(terminal, found.error(), kExitUsage);
-    if (found->paths.empty()) {
-        return report_error(terminal, {Code::kNotFound, fmt::format("no file there ends with {}",
-                                                                    feed::kAuditFileEnding)});
+Exit run_audit_verify(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto keys, or_exit(kExitUsage, trusted_keys(args)));
+    TRY_ASSIGN(const auto found, or_exit(kExitUsage, find_audit_files(args.operands())));
+    if (found.paths.empty()) {
+        return fail(Code::kNotFound,
+                    fmt::format("no file there ends with {}", feed::kAuditFileEnding));
     }
-    const bool has_key = !keys->empty();
-    const feed::Verdict verdict = verify_audit_files(found->paths, *keys, terminal);
-    show(args, terminal, verdict_json(verdict, *found, has_key),
-         verdict_text(verdict, *found, has_key));
+    const bool has_key = !keys.empty();
+    const feed::Verdict verdict = verify_audit_files(found.paths, keys, terminal);
+    show(args, terminal, verdict_json(verdict, found, has_key),
+         verdict_text(verdict, found, has_key));
     if (verdict.has_faults()) return kExitFailed;
     return has_key && !verdict.has_gaps() ? kExitOk : kExitNotAllProven;
 }

@@ -68,30 +68,29 @@ Result<void> take_out(const fs::path& from, const fs::path& to) {
     return *named;
 }
 
-int run_backup_metadata(const Args& args, Terminal& terminal) {
+Exit run_backup_metadata(const Args& args, Terminal& terminal) {
     const std::string data_dir = args.at("data-dir");
     std::error_code error;
     const fs::path file = fs::absolute(args.operands()[0], error);
-    if (error) return report_error(terminal, file_error(args.operands()[0], error));
+    if (error) return fail_with(kExitFailed, file_error(args.operands()[0], error));
     if (fs::exists(file, error)) {
-        return report_error(terminal, {Code::kAlreadyExists, file.string() + " exists already"});
+        return fail(Code::kAlreadyExists, file.string() + " exists already");
     }
-    const auto begun = ask(args, admin::start_backup);
-    if (!begun) return report_failure(terminal, begun.error());
+    TRY(ask(args, admin::start_backup));
     using Progress = Reply<admin::BackupProgress>;
     auto done = watch<Progress>(terminal, [&](ProgressLine&) -> PollResult<Progress> {
         TRY_ASSIGN(Progress now, ask(args, admin::get_backup));
         if (!now.done) return std::nullopt;
         return now;
     });
-    if (!done) return report_failure(terminal, done.error());
-    if (!done->written) return report_error(terminal, {Code::kIo, done->error.value_or("")});
+    TRY(done);
+    if (!done->written) return fail(Code::kIo, done->error.value_or(""));
     const admin::BackupFile& written = *done->written;
     const fs::path made = fs::path(data_dir) / written.file;
     const auto taken = take_out(made, file);
     if (!written.file.starts_with('/'))
         fs::remove(made, error);  // else the node does, on all mirrors
-    if (!taken) return report_error(terminal, taken.error());
+    TRY(or_exit(kExitFailed, taken));
     const auto noted = ask(args, admin::note_backup_kept, {.log_entry = written.log_entry});
     if (!noted) {
         terminal.err << fmt::format(

@@ -41,19 +41,17 @@ runtime::Task<int> bench_main(runtime::real::Loops* loops, bench::Shared* shared
     co_return *ended ? kExitOk : kExitFailed;
 }
 
-int run_bench(const Args& args, Terminal& terminal) {
-    auto options = bench_options(args, terminal);
-    if (!options) return report_error(terminal, options.error(), kExitUsage);
+Exit run_bench(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto options, or_exit(kExitUsage, bench_options(args, terminal)));
     (void)runtime::real::raise_descriptor_limit();  // one for each client
     runtime::real::Options loop_options;
-    loop_options.io_loops = options->threads;
+    loop_options.io_loops = options.threads;
     loop_options.pool_threads = runtime::real::usable_cores();  // they hash bodies
-    auto loops = runtime::real::Loops::create(loop_options);
-    if (!loops) return report_error(terminal, loops.error(), kExitFailed);
+    TRY_ASSIGN(auto loops, or_exit(kExitFailed, runtime::real::Loops::create(loop_options)));
     bench::Shared shared;
-    shared.options = &*options;
+    shared.options = &options;
     std::optional<bench::Run> run;
-    return (*loops)->run(bench_main(loops->get(), &shared, &run, &terminal), [&shared](int) {
+    return loops->run(bench_main(loops.get(), &shared, &run, &terminal), [&shared](int) {
         // The first ends the load, and what was made is cleaned up; the second ends it all.
         runtime::Stop* const stop = shared.stop;
         if (stop->is_requested()) ::_exit(kExitFailed);

@@ -117,12 +117,11 @@ Result<BucketOwner> find_or_make_owner(const Args& args, const std::string& name
     return BucketOwner{.pair = admin::NewKeyPair(pair)};
 }
 
-int run_bucket_create(const Args& args, Terminal& terminal) {
+Exit run_bucket_create(const Args& args, Terminal& terminal) {
     admin::NewBucketRequest request{.bucket = bucket_operand(args),
                                     .object_lock = args.is_on("object-lock")};
     if (args.is_on("versioning") && args.is_on("no-versioning")) {
-        return report_error(
-            terminal, {Code::kInvalid, "say -versioning or -no-versioning, not both"}, kExitUsage);
+        return fail_usage("say -versioning or -no-versioning, not both");
     }
     if (args.is_on("versioning") || args.is_on("no-versioning"))
         request.versioning = args.is_on("versioning");
@@ -131,11 +130,9 @@ int run_bucket_create(const Args& args, Terminal& terminal) {
         // No user is made for a bucket that would be refused.
         admin::NewBucketRequest trial = request;
         trial.dry_run = true;
-        const auto tried = ask(args, admin::create_bucket, trial);
-        if (!tried) return report_failure(terminal, tried.error());
-        const auto found = find_or_make_owner(args, *user);
-        if (!found) return report_failure(terminal, found.error());
-        owner = *found;
+        TRY(ask(args, admin::create_bucket, trial));
+        TRY_ASSIGN(const auto found, find_or_make_owner(args, *user));
+        owner = found;
         request.owner = user;
     }
     const std::optional<admin::NewKeyPair>& pair = owner.pair;
@@ -146,7 +143,7 @@ int run_bucket_create(const Args& args, Terminal& terminal) {
                 "hamster: the user {0} is made. To get a key for it: hamster key create {0}\n",
                 shell_word(pair->name));
         }
-        return report_failure(terminal, page.error());
+        return std::unexpected(page.error());
     }
     boost::json::value json = page->as_sent;
     std::string text = bucket_details(*page);
@@ -163,26 +160,25 @@ int run_bucket_create(const Args& args, Terminal& terminal) {
     return show(args, terminal, json, text);
 }
 
-int run_bucket_list(const Args& args, Terminal& terminal) {
+Exit run_bucket_list(const Args& args, Terminal& terminal) {
     std::vector<admin::BucketInfo> buckets;
     boost::json::array as_sent;
     admin::BucketPageRequest request;
     do {
-        const auto page = ask(args, admin::list_buckets, request);
-        if (!page) return report_failure(terminal, page.error());
-        buckets.insert(buckets.end(), page->buckets.begin(), page->buckets.end());
-        for (const boost::json::value& one : page->list_as_sent("buckets")) as_sent.push_back(one);
-        request.after = page->next;
+        TRY_ASSIGN(const auto page, ask(args, admin::list_buckets, request));
+        buckets.insert(buckets.end(), page.buckets.begin(), page.buckets.end());
+        for (const boost::json::value& one : page.list_as_sent("buckets")) as_sent.push_back(one);
+        request.after = page.next;
     } while (request.after);
     return show(args, terminal, boost::json::object{{"buckets", as_sent}}, bucket_table(buckets));
 }
 
-int run_bucket_show(const Args& args, Terminal& terminal) {
+Exit run_bucket_show(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_buckets, {.bucket = bucket_operand(args)},
                         bucket_details);
 }
 
-int run_bucket_delete(const Args& args, Terminal& terminal) {
+Exit run_bucket_delete(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::delete_bucket, {.bucket = bucket_operand(args)},
                         done_text);
 }

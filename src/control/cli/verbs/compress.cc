@@ -29,16 +29,13 @@ std::string compression_text(const admin::CompressionState& state) {
     return text;
 }
 
-int run_compress(const Args& args, Terminal& terminal) {
+Exit run_compress(const Args& args, Terminal& terminal) {
     const auto& words = args.operands();
     const std::string last = words.empty() ? "show" : base::lower_case(words.back());
     const bool sets = std::ranges::count(admin::CompressionRequest::kModes, last) > 0;
     const bool has_choice = sets || last == "show";
     if (words.size() == 2 && !has_choice) {
-        return report_error(
-            terminal,
-            {Code::kInvalid, "write on, off, also-encrypted, default or show after the bucket"},
-            kExitUsage);
+        return fail_usage("write on, off, also-encrypted, default or show after the bucket");
     }
     std::optional<std::string> bucket;
     if (words.size() == 2 || !has_choice) bucket = words.front();

@@ -234,7 +234,7 @@ std::string checked_text(const CheckedConfig& checked) {
     return checked.ok ? text + "\n`hamster serve` takes these settings." : text;
 }
 
-int run_config_check(const Args& args, Terminal& terminal) {
+Exit run_config_check(const Args& args, Terminal& terminal) {
     crypto::OsKeySource random;
     Result<void> verdict = set_up_log(args, terminal);
     const auto options = whole_options(args, terminal, &random);
@@ -247,7 +247,8 @@ int run_config_check(const Args& args, Terminal& terminal) {
         effective_settings(args, options, args.is_on("json")), warnings_of_check(args, terminal)};
     show(args, terminal, admin::to_json(checked), checked_text(checked));
     terminal.out.flush();
-    return verdict ? kExitOk : report_error(terminal, verdict.error(), kExitUsage);
+    TRY(or_exit(kExitUsage, verdict));
+    return kExitOk;
 }
 
 constexpr std::string_view kConfigCheckLongHelp =

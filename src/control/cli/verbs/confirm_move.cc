@@ -18,14 +18,14 @@ std::string confirmed_move_text(const admin::ConfirmedMove& answer) {
     return text;
 }
 
-int run_confirm_move(const Args& args, Terminal& terminal) {
+Exit run_confirm_move(const Args& args, Terminal& terminal) {
     const std::string question =
         "This store will send replicas, events and audit files, also of all that was written to it "
         "in a test.\nLifecycle rules will act, and shards that its metadata does not know will be "
         "removed.\nAfter a restore, first check the objects and set the later locks again.\nKeys "
         "and users that were revoked after the backup have access again: block them.\nIs "
         "every other store from the same files stopped for good? [y/N] ";
-    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
+    if (!is_confirmed(args, terminal, question)) return kExitFailed;
     return ask_and_show(args, terminal, admin::confirm_move, {}, confirmed_move_text);
 }
 

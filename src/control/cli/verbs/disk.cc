@@ -111,7 +111,7 @@ boost::json::value as_done(boost::json::value answer) {
     return answer;
 }
 
-int run_disk_list(const Args& args, Terminal& terminal) {
+Exit run_disk_list(const Args& args, Terminal& terminal) {
     const auto lines_of = [](auto text_of) {
         return [text_of](const auto& answer) {
             const std::string text = text_of(answer);
@@ -126,18 +126,18 @@ int run_disk_list(const Args& args, Terminal& terminal) {
                         lines_of(disk_list_text));
 }
 
-int run_disk_add(const Args& args, Terminal& terminal) {
+Exit run_disk_add(const Args& args, Terminal& terminal) {
     std::vector<std::string> paths;
     for (const std::string& pattern : args.operands()) {
-        const auto some = expand_ranges(pattern);
-        if (!some) return report_error(terminal, some.error(), kExitUsage);
-        paths.insert(paths.end(), some->begin(), some->end());
+        TRY_ASSIGN(const auto some, or_exit(kExitUsage, expand_ranges(pattern)));
+        paths.insert(paths.end(), some.begin(), some.end());
     }
     for (const std::string& path : paths) {
-        const int code =
+        const Exit added =
             ask_and_show(args, terminal, admin::add_disk,
                          {owner_in(args), path_for_node(args, path), args.is_on("same-device")},
                          added_disk_text);
+        const int code = report_exit(terminal, added);
         if (code == kExitOk) continue;
         if (&path != &paths.back()) terminal.err << "hamster: the paths after it were not tried\n";
         return code;
@@ -167,41 +167,37 @@ std::string likely_mixup(const Args& args) {
     return {};
 }
 
-int run_disk_replace(const Args& args, Terminal& terminal) {
+Exit run_disk_replace(const Args& args, Terminal& terminal) {
     const std::string path =
         args.operands().size() > 1 ? path_for_node(args, args.operands()[1]) : "";
     // Scripts only get a warning, because earlier releases did not ask.
     if (const std::string mixup = likely_mixup(args); !mixup.empty()) {
         terminal.err << "hamster: warning: " << mixup << "\n";
-        if (::isatty(STDIN_FILENO) == 1 && !args.is_on("force") &&
-            !confirm("Replace the working disk? [y/N] ", "-force", terminal))
+        if (::isatty(STDIN_FILENO) == 1 &&
+            !is_confirmed(args, terminal, "Replace the working disk? [y/N] "))
             return kExitFailed;
     }
     const auto added = ask(args, admin::replace_disk,
                            {owner_in(args), disk_in(args), path, args.is_on("same-device")});
     if (!added && added.error().code == Code::kUnavailable && !args.endpoint)
         return replace_disk_offline(args, terminal, disk_in(args), path);
-    if (!added) return report_failure(terminal, added.error());
+    TRY(added);
     if (added->replaces.empty()) {
-        return report_error(
-            terminal,
-            {Code::kPrecondition,
-             fmt::format("nothing was replaced: {} has the disk {}, which is in use again",
-                         added->path, added->disk)});
+        return fail(Code::kPrecondition,
+                    fmt::format("nothing was replaced: {} has the disk {}, which is in use again",
+                                added->path, added->disk));
     }
     if (args.is_on("no-wait")) return show(args, terminal, added->as_sent, added_disk_text(*added));
     terminal.err << added_disk_text(*added) << "\nIf you interrupt this, the work goes on.\n";
-    const auto waited = wait_for_disk(args, terminal, added->replaces, added->disk);
-    if (!waited) return report_failure(terminal, waited.error());
+    TRY(wait_for_disk(args, terminal, added->replaces, added->disk));
     return show(args, terminal, as_done(added->as_sent),
                 fmt::format("{} has replaced {}. Erase the old disk before you give it away.",
                             added->disk, added->replaces));
 }
 
-int run_disk_drain(const Args& args, Terminal& terminal) {
+Exit run_disk_drain(const Args& args, Terminal& terminal) {
     if (args.is_on("wait") && args.is_on("no-wait")) {
-        return report_error(terminal, {Code::kInvalid, "give only one of -wait and -no-wait"},
-                            kExitUsage);
+        return fail_usage("give only one of -wait and -no-wait");
     }
     auto answer = ask(args, admin::drain_disk, {owner_in(args), disk_in(args)});
     if (const auto question = answer ? answer->question : std::nullopt) {
@@ -213,7 +209,7 @@ int run_disk_drain(const Args& args, Terminal& terminal) {
         }
         answer = ask(args, admin::drain_disk, {.disk = answer->disk_id, .agreed = true});
     }
-    if (!answer) return report_failure(terminal, answer.error());
+    TRY(answer);
     const std::string next =
         fmt::format("hamster disk remove {} {}", answer->disk, flags_of_node(args));
     if (args.is_on("no-wait")) {
@@ -223,22 +219,19 @@ int run_disk_drain(const Args& args, Terminal& terminal) {
                 "{} gives its shards away: `hamster disk list` shows how far it is. Then: {}",
                 answer->disk, next));
     }
-    const auto waited = wait_for_disk(args, terminal, answer->disk, "");
-    if (!waited) return report_failure(terminal, waited.error());
+    TRY(wait_for_disk(args, terminal, answer->disk, ""));
     return show(args, terminal, as_done(answer->as_sent),
                 fmt::format("{} is drained. To take it out: {}", answer->disk, next));
 }
 
-int run_disk_undrain(const Args& args, Terminal& terminal) {
+Exit run_disk_undrain(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::undrain_disk, {owner_in(args), disk_in(args)},
                         [](const admin::DiskDrain& answer) { return answer.disk + " stays."; });
 }
 
-int run_disk_remove(const Args& args, Terminal& terminal) {
+Exit run_disk_remove(const Args& args, Terminal& terminal) {
     if (args.is_on("force") && !args.is_on("lost")) {
-        return report_error(
-            terminal, {Code::kInvalid, "-force goes with -lost: without it there is no question"},
-            kExitUsage);
+        return fail_usage("-force goes with -lost: without it there is no question");
     }
     auto answer = ask(args, admin::remove_disk,
                       {owner_in(args), disk_in(args), args.is_on("lost"), args.is_on("force")});
@@ -247,7 +240,7 @@ int run_disk_remove(const Args& args, Terminal& terminal) {
         answer =
             ask(args, admin::remove_disk, {.disk = answer->disk_id, .lost = true, .agreed = true});
     }
-    if (!answer) return report_failure(terminal, answer.error());
+    TRY(answer);
     return show(
         args, terminal, answer->as_sent,
         fmt::format(
@@ -267,7 +260,7 @@ std::string accepted_disk_text(const admin::AcceptedDisk& answer) {
                        answer.disk.value_or(answer.node), verdict, answer.disk ? "it" : "its disk");
 }
 
-int run_accept_disk(const Args& args, Terminal& terminal) {
+Exit run_accept_disk(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::accept_disk, {disk_in(args)}, accepted_disk_text);
 }
 

@@ -26,9 +26,9 @@ std::string warning_of_growth(const Args& args) {
         base::bytes_text(usage->compressed->saved_bytes));
 }
 
-int encrypt_existing(const Args& args, Terminal& terminal) {
+Exit encrypt_existing(const Args& args, Terminal& terminal) {
     auto now = ask(args, admin::set_encryption, {.action = "existing"});
-    if (!now) return report_failure(terminal, now.error());
+    TRY(now);
     const admin::WorkLeft begun = now->left.value_or(admin::WorkLeft{});
     if (begun.blobs_left + begun.bytes_at_start > 0) terminal.err << kOutdatesBackups;
     if (begun.blobs_left > 0) terminal.err << warning_of_growth(args);
@@ -39,26 +39,24 @@ int encrypt_existing(const Args& args, Terminal& terminal) {
                                 base::bytes_text(begun.bytes_left)));
     }
     if (begun.blobs_left > 0) now = wait_for_reencoding(args, terminal, admin::set_encryption);
-    if (!now) return report_failure(terminal, now.error());
+    TRY(now);
     return show_reencoded(args, terminal, now->as_sent, now->left, "encrypted");
 }
 
-int run_encrypt(const Args& args, Terminal& terminal) {
+Exit run_encrypt(const Args& args, Terminal& terminal) {
     if (static_cast<int>(args.is_on("off")) + static_cast<int>(args.is_on("stop")) +
             static_cast<int>(args.is_on("existing")) >
         1) {
-        terminal.err << "hamster: give one of -existing, -stop and -off\n";
-        return kExitUsage;
+        return fail_usage("give one of -existing, -stop and -off");
     }
     if (args.is_on("existing")) return encrypt_existing(args, terminal);
     const bool is_off = args.is_on("off");
     const bool stops = args.is_on("stop");
-    const auto answer = ask(args, admin::set_encryption,
-                            {.action = is_off  ? "off"
-                                       : stops ? "stop"
-                                               : "on"});
-    if (!answer) return report_failure(terminal, answer.error());
-    return show(args, terminal, answer->as_sent,
+    TRY_ASSIGN(const auto answer, ask(args, admin::set_encryption,
+                                      {.action = is_off  ? "off"
+                                                 : stops ? "stop"
+                                                         : "on"}));
+    return show(args, terminal, answer.as_sent,
                 is_off  ? "New objects are encrypted only if a client or a bucket asks for it."
                 : stops ? "No more older objects are encrypted. Those that are stay so."
                         : "New objects are encrypted from now on. To encrypt older ones, too: "

@@ -101,16 +101,15 @@ class FeedFollower {
     bool is_away_ = false;
 };
 
-int run_events(const Args& args, Terminal& terminal) {
-    auto request = events_request_in(args);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
+Exit run_events(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, events_request_in(args)));
     const bool follows = args.is_on("watch");
-    auto events = ask(args, admin::read_events, *request);
+    auto events = ask(args, admin::read_events, request);
     if (events && events->bucket_exists == false) {
         terminal.err << fmt::format("hamster: warning: there is no bucket {} now\n",
-                                    escape_for_display(request->bucket));
+                                    escape_for_display(request.bucket));
     }
-    request->from_now = false;
+    request.from_now = false;
     FeedFollower follower(&args, &terminal);
     for (std::uint64_t told_next = 0; events;) {
         if (const auto& broken = events->broken)
@@ -119,10 +118,10 @@ int run_events(const Args& args, Terminal& terminal) {
         print_events(args, terminal, *events, is_last, &told_next);
         if (const auto code = end_of_output(terminal)) return *code;
         if (is_last) return kExitOk;
-        request->from = events->next;
-        events = follows ? follower.next(*request) : ask(args, admin::read_events, *request);
+        request.from = events->next;
+        events = follows ? follower.next(request) : ask(args, admin::read_events, request);
     }
-    return report_failure(terminal, events.error());
+    return std::unexpected(events.error());
 }
 
 constexpr Flag kEventsFlags[] = {

@@ -11,7 +11,7 @@ namespace hamster::cli {
 
 namespace {
 
-int run_declaration_export(const Args& args, Terminal& terminal) {
+Exit run_declaration_export(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::export_declaration, {},
                         [&terminal](const admin::ExportedDeclaration& file) {
                             for (const std::string& warning : file.warnings)
@@ -20,7 +20,7 @@ int run_declaration_export(const Args& args, Terminal& terminal) {
                         });
 }
 
-int run_declaration_schema(const Args& /*args*/, Terminal& terminal) {
+Exit run_declaration_schema(const Args& /*args*/, Terminal& terminal) {
     terminal.out << declaration::declaration_schema() << "\n";
     return kExitOk;
 }

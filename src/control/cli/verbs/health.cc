@@ -101,9 +101,9 @@ class HealthProbe {
     std::chrono::steady_clock::time_point end_;
 };
 
-int run_health(const Args& args, Terminal& terminal) {
+Exit run_health(const Args& args, Terminal& terminal) {
     const auto timeout = bench::parse_duration(args.at("timeout"));
-    if (!timeout) return report_error(terminal, fail(timeout.error(), "-timeout").error());
+    if (!timeout) return fail_with(kExitFailed, fail(timeout.error(), "-timeout").error());
     const auto said = HealthProbe(&args, *timeout).ask();
     const std::string text = said ? *said : said.error().context;
     if (said || args.is_on("json")) {
@@ -111,7 +111,7 @@ int run_health(const Args& args, Terminal& terminal) {
              text);
         return said ? kExitOk : kExitFailed;
     }
-    return report_error(terminal, said.error());
+    return fail_with(kExitFailed, said.error());
 }
 
 constexpr Flag kHealthFlags[] = {

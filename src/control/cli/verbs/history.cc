@@ -66,28 +66,26 @@ Result<HistoryReply> work_on_history(const Args& args, Terminal& terminal,
     });
 }
 
-int run_history(const Args& args, Terminal& terminal) {
+Exit run_history(const Args& args, Terminal& terminal) {
     const bool restores = args.is_on("restore");
     const bool discards = args.is_on("discard");
     if (restores && discards) {
-        return report_error(
-            terminal, {Code::kInvalid, "give -restore first, and -discard in a second command"},
-            kExitUsage);
+        return fail_usage("give -restore first, and -discard in a second command");
     }
     const std::string path = args.value("path").value_or("");
     const auto waits = [&path](const admin::HistoryReport& one) {
         return !one.is_settled() && (path.empty() || one.path == path);
     };
     auto reply = work_on_history(args, terminal, {restores ? "restore" : "compare", path});
-    if (!reply) return report_failure(terminal, reply.error());
+    TRY(reply);
     const std::vector<admin::HistoryReport> shown = reply->histories;
     for (const admin::HistoryReport& one : shown) {
         if (!discards || !waits(one)) continue;
         const std::string question =
             history_report_text(one) + "Give this up for good? Its shards will be removed. [y/N] ";
-        if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
+        if (!is_confirmed(args, terminal, question)) return kExitFailed;
         reply = work_on_history(args, terminal, {"discard", one.path});
-        if (!reply) return report_failure(terminal, reply.error());
+        TRY(reply);
     }
     show(args, terminal, reply->as_sent, history_answer_text(*reply));
     const bool is_unfinished =

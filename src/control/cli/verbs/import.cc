@@ -335,8 +335,7 @@ Result<std::uint64_t> agree_on_removals(const Args& args, Terminal& terminal,
     out << fmt::format("The whole list: hamster import report -number {} {}\n\n", job.number,
                        flags_of_node(args))
         << std::flush;
-    if (args.is_on("force") ||
-        confirm(fmt::format("Remove {} here for good? [y/N] ", amount), "-force", terminal))
+    if (is_confirmed(args, terminal, fmt::format("Remove {} here for good? [y/N] ", amount)))
         return job.number;
     return fail(Code::kConflict, "no version was copied or removed");
 }
@@ -361,50 +360,46 @@ Result<ImportReply> begin_and_follow_import(const Args& args, Terminal& terminal
     return follow_import(args, terminal, job.number);
 }
 
-int run_import_stop(const Args& args, Terminal& terminal) {
-    const auto state = ask(args, admin::stop_import);
-    if (!state) return report_failure(terminal, state.error());
-    if (state->job && state->job->state != "stopped") {
+Exit run_import_stop(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto state, ask(args, admin::stop_import));
+    if (state.job && state.job->state != "stopped") {
         terminal.err << "No import is running. The last one:\n";
     }
-    show_import(args, terminal, *state);
+    show_import(args, terminal, state);
     return kExitOk;
 }
 
-int run_import(const Args& args, Terminal& terminal) {
-    if (const auto checked = check_import_flags(args); !checked) {
-        return report_error(terminal, checked.error(), kExitUsage);
-    }
+Exit run_import(const Args& args, Terminal& terminal) {
+    TRY(or_exit(kExitUsage, check_import_flags(args)));
     if (args.is_on("stop")) return run_import_stop(args, terminal);
     const bool has_source = args.was_given("from");
-    auto request = has_source ? import_request(args, terminal) : admin::BeginImportRequest();
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, has_source ? import_request(args, terminal)
+                                                            : admin::BeginImportRequest()));
     int code_of_iam = kExitOk;
     json::value iam;
     // Users first: the policies of buckets may name them.
     if (const auto path = args.value("iam")) {
-        const auto file = read_iam_file(*path);
-        if (!file) return report_error(terminal, file.error(), kExitUsage);
+        TRY_ASSIGN(const auto file, or_exit(kExitUsage, read_iam_file(*path)));
         const bool is_dry_run = args.is_on("dry-run");
-        const auto taken = ask(args, admin::import_iam, {.file = *file, .dry_run = is_dry_run});
-        if (!taken) return report_failure(terminal, taken.error());
-        if (std::ranges::count(taken->items, "left_out", &admin::IamItem::outcome) > 0) {
+        TRY_ASSIGN(const auto taken,
+                   ask(args, admin::import_iam, {.file = file, .dry_run = is_dry_run}));
+        if (std::ranges::count(taken.items, "left_out", &admin::IamItem::outcome) > 0) {
             code_of_iam = kExitImportLacks;
         }
-        iam = taken->as_sent;
-        request->iam = iam_items_to_report(taken->items);
+        iam = taken.as_sent;
+        request.iam = iam_items_to_report(taken.items);
         if (!args.is_on("json"))
-            terminal.out << admin::iam_import_text(*taken, is_dry_run) << std::flush;
+            terminal.out << admin::iam_import_text(taken, is_dry_run) << std::flush;
     }
     if (!has_source) {
         if (args.is_on("json")) terminal.out << R"({"iam":)" << json::serialize(iam) << "}\n";
         return code_of_iam;
     }
-    auto followed = begin_and_follow_import(args, terminal, *request);
+    auto followed = begin_and_follow_import(args, terminal, request);
     if (!followed) {
         // It may quote the other store.
         const Error& error = followed.error();
-        return report_failure(terminal, {error.code, for_terminal(error.context)});
+        return fail(error.code, for_terminal(error.context));
     }
     ImportReply& state = *followed;
     if (!iam.is_null()) state.as_sent.as_object()["iam"] = iam;
@@ -417,24 +412,21 @@ int run_import(const Args& args, Terminal& terminal) {
     }
     const int code = show_import(args, terminal, state);
     if (const auto path = args.value("report"); path && state.job) {
-        const auto saved = save_import_report(args, *state.job, *path);
-        if (!saved) return report_failure(terminal, saved.error());
+        TRY(save_import_report(args, *state.job, *path));
     }
     return code != kExitOk ? code : code_of_iam;
 }
 
-int run_import_status(const Args& args, Terminal& terminal) {
-    const auto number = import_flag_number(args, "number");
-    if (!number) return report_error(terminal, number.error(), kExitUsage);
-    const auto now = ask(args, admin::get_import, {.number = *number});
-    if (!now) return report_failure(terminal, now.error());
-    const std::optional<admin::ImportJob>& job = now->job;
-    if (!args.is_on("watch") || !job) return show_import(args, terminal, *now);
-    const auto ended = follow_import(args, terminal, job->number);
-    return ended ? show_import(args, terminal, *ended) : report_failure(terminal, ended.error());
+Exit run_import_status(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto number, or_exit(kExitUsage, import_flag_number(args, "number")));
+    TRY_ASSIGN(const auto now, ask(args, admin::get_import, {.number = number}));
+    const std::optional<admin::ImportJob>& job = now.job;
+    if (!args.is_on("watch") || !job) return show_import(args, terminal, now);
+    TRY_ASSIGN(const auto ended, follow_import(args, terminal, job->number));
+    return show_import(args, terminal, ended);
 }
 
-int run_import_list(const Args& args, Terminal& terminal) {
+Exit run_import_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_imports, {}, [](const admin::ImportList& list) {
         std::string text = list.imports.empty() ? "There has been no import.\n" : "";
         for (const admin::ImportJob& job : list.imports) text += admin::import_list_line(job);
@@ -443,29 +435,26 @@ int run_import_list(const Args& args, Terminal& terminal) {
     });
 }
 
-int run_import_report(const Args& args, Terminal& terminal) {
-    const auto number = import_flag_number(args, "number");
-    if (!number) return report_error(terminal, number.error(), kExitUsage);
-    const auto state = ask(args, admin::get_import, {.number = *number});
-    if (!state) return report_failure(terminal, state.error());
-    const std::optional<admin::ImportJob>& job = state->job;
-    if (!job) return report_error(terminal, {Code::kNotFound, "there has been no import"});
-    const auto written = write_import_report(args, *job, args.is_on("json"), terminal.out);
-    return written ? kExitOk : report_failure(terminal, written.error());
+Exit run_import_report(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto number, or_exit(kExitUsage, import_flag_number(args, "number")));
+    TRY_ASSIGN(const auto state, ask(args, admin::get_import, {.number = number}));
+    const std::optional<admin::ImportJob>& job = state.job;
+    if (!job) return fail(Code::kNotFound, "there has been no import");
+    TRY(write_import_report(args, *job, args.is_on("json"), terminal.out));
+    return kExitOk;
 }
 
-int run_import_set(const Args& args, Terminal& terminal) {
-    const auto rate = rate_in(args);
-    if (!rate) return report_error(terminal, rate.error(), kExitUsage);
-    return ask_and_show(args, terminal, admin::limit_import, {.limit_bytes_per_s = *rate},
+Exit run_import_set(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto rate, or_exit(kExitUsage, rate_in(args)));
+    return ask_and_show(args, terminal, admin::limit_import, {.limit_bytes_per_s = rate},
                         [&rate](const admin::ImportState& /*state*/) {
-                            return *rate == 0 ? std::string("The import has no limit now.")
-                                              : fmt::format("The import reads at most {}/s now.",
-                                                            base::bytes_text(*rate));
+                            return rate == 0 ? std::string("The import has no limit now.")
+                                             : fmt::format("The import reads at most {}/s now.",
+                                                           base::bytes_text(rate));
                         });
 }
 
-int run_import_wake(const Args& args, Terminal& terminal) {
+Exit run_import_wake(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::resume_lifecycle, {.bucket = args.operands()[0]},
                         done_text);
 }

@@ -48,13 +48,13 @@ std::string jobs_text(const admin::JobList& list, bool shows_all) {
     return text;
 }
 
-int run_jobs(const Args& args, Terminal& terminal) {
+Exit run_jobs(const Args& args, Terminal& terminal) {
     const bool shows_all = args.is_on("all");
-    const auto list = ask(args, admin::list_jobs, {shows_all, args.value("node").value_or("")});
-    if (!list) return report_failure(terminal, list.error());
-    show(args, terminal, list->as_sent, jobs_text(*list, shows_all));
+    TRY_ASSIGN(const auto list,
+               ask(args, admin::list_jobs, {shows_all, args.value("node").value_or("")}));
+    show(args, terminal, list.as_sent, jobs_text(list, shows_all));
     const auto is_silent = [](const admin::AskedNode& node) { return node.silent.has_value(); };
-    return std::ranges::all_of(list->nodes, is_silent) ? kExitFailed : kExitOk;
+    return std::ranges::all_of(list.nodes, is_silent) ? kExitFailed : kExitOk;
 }
 
 constexpr Flag kJobsFlags[] = {

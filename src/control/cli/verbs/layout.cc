@@ -54,10 +54,10 @@ PollResult<DrainEnd> look_at_drain(const Args& args, ProgressLine& line) {
     return DrainEnd::kDrained;
 }
 
-int wait_until_drained(const Args& args, Terminal& terminal) {
+Exit wait_until_drained(const Args& args, Terminal& terminal) {
     const auto waited =
         watch<DrainEnd>(terminal, [&](ProgressLine& line) { return look_at_drain(args, line); });
-    if (!waited) return report_failure(terminal, waited.error());
+    TRY(waited);
     const std::string& name = args.operands()[0];
     if (*waited == DrainEnd::kCancelled) {
         terminal.err << fmt::format("hamster: {} was told to stay meanwhile\n", name);
@@ -68,10 +68,9 @@ int wait_until_drained(const Args& args, Terminal& terminal) {
                             name, flags_of_node(args)));
 }
 
-int run_drain(const Args& args, Terminal& terminal) {
+Exit run_drain(const Args& args, Terminal& terminal) {
     if (args.is_on("wait") && args.is_on("no-wait")) {
-        return report_error(terminal, {Code::kInvalid, "give only one of -wait and -no-wait"},
-                            kExitUsage);
+        return fail_usage("give only one of -wait and -no-wait");
     }
     admin::DrainRequest wanted{.node = args.operands()[0], .agreed = args.is_on("force")};
     auto answer = ask(args, admin::drain_node, wanted);
@@ -85,7 +84,7 @@ int run_drain(const Args& args, Terminal& terminal) {
         wanted.agreed = true;
         answer = ask(args, admin::drain_node, wanted);
     }
-    if (!answer) return report_failure(terminal, answer.error());
+    TRY(answer);
     if (args.is_on("force")) terminal.err << kOutdatesBackups;  // else the question said it
     if (args.is_on("wait")) return wait_until_drained(args, terminal);
     return show(args, terminal, answer->as_sent,
@@ -94,7 +93,7 @@ int run_drain(const Args& args, Terminal& terminal) {
                             answer->node, flags_of_node(args)));
 }
 
-int run_undrain(const Args& args, Terminal& terminal) {
+Exit run_undrain(const Args& args, Terminal& terminal) {
     return ask_and_show(
         args, terminal, admin::undrain_node, {.node = args.operands()[0]},
         [](const admin::Undrain& answer) { return answer.node + " stays, and takes shards."; });
@@ -123,14 +122,14 @@ void warn_of_less_parity(const Args& args, Terminal& terminal) {
         base::count_text(now, "disk"), then);
 }
 
-int run_optimize(const Args& args, Terminal& terminal) {
+Exit run_optimize(const Args& args, Terminal& terminal) {
     if (args.is_on("stop")) {
         return ask_and_show(args, terminal, admin::optimize, {.action = "stop"},
                             [](const auto&) { return "No more objects are stored anew."; });
     }
     warn_of_less_parity(args, terminal);
     auto now = ask(args, admin::optimize, {.action = "start"});
-    if (!now) return report_failure(terminal, now.error());
+    TRY(now);
     const admin::WorkLeft begun = now->left.value_or(admin::WorkLeft{});
     if (begun.blobs_left + begun.bytes_at_start > 0) terminal.err << kOutdatesBackups;
     if (begun.blobs_left > 0 && args.is_on("no-wait")) {
@@ -139,7 +138,7 @@ int run_optimize(const Args& args, Terminal& terminal) {
                                 base::bytes_text(begun.bytes_left), now->profile.value_or("")));
     }
     if (begun.blobs_left > 0) now = wait_for_reencoding(args, terminal, admin::optimize);
-    if (!now) return report_failure(terminal, now.error());
+    TRY(now);
     return show_reencoded(args, terminal, now->as_sent, now->left,
                           "stored as " + now->profile.value_or(""));
 }
@@ -167,18 +166,17 @@ std::string why_profile_waits(const Args& args, const std::string& profile) {
     }
 }
 
-int run_set_profile(const Args& args, Terminal& terminal) {
-    const auto now =
-        ask(args, admin::set_profile, {.profile = base::lower_case(args.operands()[0])});
-    if (!now) return report_failure(terminal, now.error());
-    const admin::ProfileInfo& info = now->info;
+Exit run_set_profile(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto now,
+               ask(args, admin::set_profile, {.profile = base::lower_case(args.operands()[0])}));
+    const admin::ProfileInfo& info = now.info;
     if (const std::string waits = why_profile_waits(args, info.profile); !waits.empty()) {
         if (args.is_on("json")) terminal.err << waits << "\n";
-        return show(args, terminal, now->as_sent, waits);
+        return show(args, terminal, now.as_sent, waits);
     }
     warn_of_less_parity(args, terminal);
     return show(
-        args, terminal, now->as_sent,
+        args, terminal, now.as_sent,
         fmt::format("New objects are stored as {}: {} % of the capacity is usable; they survive "
                     "the loss of {}.\nOlder ones stay as they are until `hamster optimize`.",
                     info.profile, info.usable_percent.value_or(0), info.survives.value_or("?")));
@@ -186,12 +184,11 @@ int run_set_profile(const Args& args, Terminal& terminal) {
 
 // ---- remove ---------------------------------------------------------------------------------
 
-int run_remove(const Args& args, Terminal& terminal) {
+Exit run_remove(const Args& args, Terminal& terminal) {
     const bool is_lost = args.is_on("lost");
     const bool is_forced = args.is_on("force");
     if (is_forced && !is_lost) {
-        terminal.err << "hamster: -force goes with -lost: without it there is no question\n";
-        return kExitUsage;
+        return fail_usage("-force goes with -lost: without it there is no question");
     }
     admin::RemoveRequest wanted{.node = args.operands()[0], .lost = is_lost, .agreed = is_forced};
     auto answer = ask(args, admin::remove_node, wanted);
@@ -200,7 +197,7 @@ int run_remove(const Args& args, Terminal& terminal) {
         wanted.agreed = true;
         answer = ask(args, admin::remove_node, wanted);
     }
-    if (!answer) return report_failure(terminal, answer.error());
+    TRY(answer);
     const std::string_view then =
         is_lost ? "It cannot start again with its data directory."
                 : "Stop it, if it runs, and erase its disk: it still holds secrets.";

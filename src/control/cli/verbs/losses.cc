@@ -114,15 +114,15 @@ std::string loss_question(const std::vector<admin::VersionName>& versions) {
 }
 
 // One that is refused is no reason to leave the others.
-int accept_losses(const Args& args, const std::vector<admin::VersionName>& versions,
-                  Terminal& terminal) {
+Exit accept_losses(const Args& args, const std::vector<admin::VersionName>& versions,
+                   Terminal& terminal) {
     json::array accepted;
     json::array refused;
     for (const admin::VersionName& version : versions) {
         json::object shown = admin::to_json(version).get_object();
         const auto answer = ask(args, admin::accept_loss, version);
         if (!answer && (!args.is_on("all") || answer.error().code == Code::kUnavailable)) {
-            return report_failure(terminal, answer.error());
+            return std::unexpected(answer.error());
         }
         if (!answer) {
             terminal.err << fmt::format("hamster: {}: {}\n", version_label(version),
@@ -147,11 +147,11 @@ int accept_losses(const Args& args, const std::vector<admin::VersionName>& versi
     return code;
 }
 
-int run_put_back(const Args& args, Terminal& terminal) {
+Exit run_put_back(const Args& args, Terminal& terminal) {
     ProgressLine line(&terminal);
     const auto sent = send_file(args, line);
     line.end();
-    if (!sent) return report_failure(terminal, sent.error());
+    TRY(sent);
     const admin::VersionName version = named_version(args);
     if (args.is_on("json")) {
         json::object shown = admin::to_json(version).get_object();
@@ -165,20 +165,18 @@ int run_put_back(const Args& args, Terminal& terminal) {
     return kExitOk;
 }
 
-int run_accept_loss(const Args& args, Terminal& terminal) {
+Exit run_accept_loss(const Args& args, Terminal& terminal) {
     int named = 0;
     for (const char* flag : {"bucket", "key", "version-id"}) named += args.was_given(flag) ? 1 : 0;
     if (named != (args.is_on("all") ? 0 : 3)) {
-        terminal.err
-            << "hamster: name one version with -bucket, -key and -version-id, or say -all\n";
-        return kExitUsage;
+        return fail_usage("name one version with -bucket, -key and -version-id, or say -all");
     }
-    auto versions = args.is_on("all") ? open_losses(args)
-                                      : std::vector<admin::VersionName>(1, named_version(args));
-    if (!versions) return report_failure(terminal, versions.error());
-    const bool must_ask = !versions->empty() && !args.is_on("force");
-    if (must_ask && !confirm(loss_question(*versions), "-force", terminal)) return kExitFailed;
-    return accept_losses(args, *versions, terminal);
+    TRY_ASSIGN(auto versions, args.is_on("all")
+                                  ? open_losses(args)
+                                  : std::vector<admin::VersionName>(1, named_version(args)));
+    if (!versions.empty() && !is_confirmed(args, terminal, loss_question(versions)))
+        return kExitFailed;
+    return accept_losses(args, versions, terminal);
 }
 
 constexpr Flag kPutBackFlags[] = {

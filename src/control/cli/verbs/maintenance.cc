@@ -63,32 +63,28 @@ StopAnswer ask_until_yes(const Args& args, Terminal& terminal, const admin::Stop
     }
 }
 
-int run_can_stop(const Args& args, Terminal& terminal) {
+Exit run_can_stop(const Args& args, Terminal& terminal) {
     admin::StopRequest request{args.value("node"), args.value("host"), args.value("zone")};
     const std::array names{request.node, request.host, request.zone};
     if (std::ranges::count(names, std::optional<std::string>()) != (args.is_on("self") ? 3 : 2) ||
         std::ranges::count(names, std::optional<std::string>("")) != 0) {
-        terminal.err << "hamster: give one of -node NAME, -host NAME, -zone NAME and -self\n";
-        return kExitUsage;
+        return fail_usage("give one of -node NAME, -host NAME, -zone NAME and -self");
     }
-    const auto delay = time_of_flag(args, "delay");
-    if (!delay) return report_error(terminal, delay.error(), kExitUsage);
-    const auto limit = time_of_flag(args, "wait");
-    if (!limit) return report_error(terminal, limit.error(), kExitUsage);
+    TRY_ASSIGN(const auto delay, or_exit(kExitUsage, time_of_flag(args, "delay")));
+    TRY_ASSIGN(const auto limit, or_exit(kExitUsage, time_of_flag(args, "wait")));
     if (args.is_on("self")) {
-        const auto status = ask(args, admin::get_status);
-        if (!status) return report_failure(terminal, status.error());
-        request.node = status->here.node_id;
+        TRY_ASSIGN(const auto status, ask(args, admin::get_status));
+        request.node = status.here.node_id;
     }
-    std::this_thread::sleep_for(*delay);
-    const StopAnswer answer = ask_until_yes(args, terminal, request, *limit);
+    std::this_thread::sleep_for(delay);
+    const StopAnswer answer = ask_until_yes(args, terminal, request, limit);
     // What releases before 0.8.0 say to a question about a host or a zone.
     if (!answer && answer.error().context.contains(R"(send a JSON object with "node")")) {
-        return report_error(terminal, {Code::kPrecondition,
-                                       "this node runs a release that answers only for -node. Ask "
-                                       "a node that is upgraded"});
+        return fail(Code::kPrecondition,
+                    "this node runs a release that answers only for -node. Ask "
+                    "a node that is upgraded");
     }
-    if (!answer) return report_failure(terminal, answer.error());
+    TRY(answer);
     if (args.is_on("json")) {
         terminal.out << json::serialize(answer->as_sent) << "\n";
     } else {
@@ -127,10 +123,11 @@ runtime::Task<Result<std::uint32_t>> hold_on_all(const Offline* offline, bool is
     co_return level;
 }
 
-runtime::Task<int> hold(const Offline* offline, bool is_held, bool as_json, Terminal* terminal) {
+runtime::Task<Result<int>> hold(const Offline* offline, bool is_held, bool as_json,
+                                Terminal* terminal) {
     auto done = co_await hold_on_all(offline, is_held);
     log_offline_change(*terminal, "HoldLevel", {{"off", !is_held}}, done ? nullptr : &done.error());
-    if (!done) co_return report_error(*terminal, done.error());
+    CO_TRY(done);
     if (as_json) {
         terminal->out << fmt::format("{{\"holds_level\":{},\"level\":{}}}\n", is_held, *done);
     } else if (is_held) {
@@ -144,13 +141,13 @@ runtime::Task<int> hold(const Offline* offline, bool is_held, bool as_json, Term
     co_return kExitOk;
 }
 
-int run_hold_level(const Args& args, Terminal& terminal) {
+Exit run_hold_level(const Args& args, Terminal& terminal) {
     return run_without_opening_disks(args, terminal, [&](const Offline* offline) {
         return hold(offline, !args.is_on("off"), args.is_on("json"), &terminal);
     });
 }
 
-int run_transfer_leadership(const Args& args, Terminal& terminal) {
+Exit run_transfer_leadership(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::transfer_leadership,
                         {.node = args.value("to").value_or("")},
                         [](const admin::NewLeader& now) { return now.leader + " leads now."; });

@@ -64,10 +64,8 @@ class RotationWatch {
 };
 
 // Until no object needs the old version. Another node goes on if this one stops.
-int rotate(const Args& args, Terminal& terminal, const std::string& name) {
-    const auto begun =
-        ask(args, admin::rotate_master_key, {.name = name, .lost = args.is_on("lost")});
-    if (!begun) return report_failure(terminal, begun.error());
+Exit rotate(const Args& args, Terminal& terminal, const std::string& name) {
+    TRY(ask(args, admin::rotate_master_key, {.name = name, .lost = args.is_on("lost")}));
     if (args.is_on("no-wait")) {
         terminal.out << "The new key is in use. `hamster kms key list` shows what still needs the "
                         "old one.\n";
@@ -82,12 +80,11 @@ int rotate(const Args& args, Terminal& terminal, const std::string& name) {
             }
             return fail(Code::kNotFound, "the key is gone");
         });
-    if (!done) return report_failure(terminal, done.error());
+    TRY(done);
     if (!done->locked.empty()) {
-        return report_failure(
-            terminal,
-            {Code::kPrecondition, fmt::format("the rotation stands still: {}. {}", done->locked,
-                                              keys::advice_on_locked_key(name))});
+        return fail(Code::kPrecondition,
+                    fmt::format("the rotation stands still: {}. {}", done->locked,
+                                keys::advice_on_locked_key(name)));
     }
     const std::uint64_t all = done->objects;
     const std::uint64_t left = done->waiting;
@@ -113,25 +110,25 @@ int rotate(const Args& args, Terminal& terminal, const std::string& name) {
     return kExitOk;
 }
 
-int run_kms_create(const Args& args, Terminal& terminal) {
+Exit run_kms_create(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::create_master_key, {.name = args.operands()[0]},
                         done_text);
 }
 
-int run_kms_disable(const Args& args, Terminal& terminal) {
+Exit run_kms_disable(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::disable_master_key, {.name = args.operands()[0]},
                         done_text);
 }
 
-int run_kms_enable(const Args& args, Terminal& terminal) {
+Exit run_kms_enable(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::enable_master_key, {.name = args.operands()[0]},
                         done_text);
 }
 
-int run_kms_rotate(const Args& args, Terminal& terminal) {
+Exit run_kms_rotate(const Args& args, Terminal& terminal) {
     return rotate(args, terminal, args.operands()[0]);
 }
-int run_rotate_key(const Args& args, Terminal& terminal) { return rotate(args, terminal, ""); }
+Exit run_rotate_key(const Args& args, Terminal& terminal) { return rotate(args, terminal, ""); }
 
 std::string master_keys_text(const admin::MasterKeyList& list) {
     if (list.keys.empty()) return "There are no keys yet.";
@@ -155,7 +152,7 @@ std::string master_keys_text(const admin::MasterKeyList& list) {
     return text;
 }
 
-int run_kms_list(const Args& args, Terminal& terminal) {
+Exit run_kms_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_master_keys, {}, master_keys_text);
 }
 

@@ -38,56 +38,48 @@ Result<void> check_any_answer(const std::vector<admin::AskedNode>& nodes) {
     return fail(Code::kInvalid, escape_for_display(fmt::format("{}: {}", node.name, *node.silent)));
 }
 
-int run_metrics_history(const Args& args, Terminal& terminal) {
+Exit run_metrics_history(const Args& args, Terminal& terminal) {
     const auto span = bench::parse_duration(args.at("history"));
     if (!span || *span < std::chrono::minutes(1) || *span > std::chrono::days(1)) {
-        return report_error(
-            terminal, {Code::kInvalid, "-history takes a time from 1m to 24h, such as 15m or 6h"},
-            kExitUsage);
+        return fail_usage("-history takes a time from 1m to 24h, such as 15m or 6h");
     }
     const auto seconds = static_cast<std::uint64_t>(*span / std::chrono::seconds(1));
-    const auto reply =
-        ask(args, admin::get_metrics_history, {seconds, args.value("node").value_or("")});
-    if (!reply) return report_failure(terminal, reply.error());
-    if (const auto any = check_any_answer(reply->nodes); !any) {
-        return report_error(terminal, any.error());
-    }
+    TRY_ASSIGN(const auto reply,
+               ask(args, admin::get_metrics_history, {seconds, args.value("node").value_or("")}));
+    TRY(or_exit(kExitFailed, check_any_answer(reply.nodes)));
     const std::vector<std::string> parts = name_parts_in(args);
-    admin::MetricsHistory history = static_cast<const admin::MetricsHistory&>(*reply);
+    admin::MetricsHistory history = static_cast<const admin::MetricsHistory&>(reply);
     std::erase_if(history.series, [&parts](const admin::HistorySeries& series) {
         const auto is_part = [&](const std::string& part) { return series.name.contains(part); };
         return !parts.empty() && std::ranges::none_of(parts, is_part);
     });
     if (history.series.empty()) {
-        return report_error(terminal, {Code::kNotFound,
-                                       "no series of the history has this in its name; without "
-                                       "-name all are shown"});
+        return fail(Code::kNotFound,
+                    "no series of the history has this in its name; without "
+                    "-name all are shown");
     }
-    return show(args, terminal, parts.empty() ? reply->as_sent : admin::to_json(history),
+    return show(args, terminal, parts.empty() ? reply.as_sent : admin::to_json(history),
                 history_text(history, canvas_of(terminal)));
 }
 
-int run_metrics(const Args& args, Terminal& terminal) {
+Exit run_metrics(const Args& args, Terminal& terminal) {
     if (args.was_given("history")) return run_metrics_history(args, terminal);
     admin::MetricsRequest request{name_parts_in(args), args.value("node").value_or("")};
     const bool is_summary =
         !args.is_on("all") && !args.is_on("json") && request.names.empty() && request.node.empty();
     if (is_summary) request.names = overview_metrics();
-    const auto reply = ask(args, admin::get_metrics, request);
-    if (!reply) return report_failure(terminal, reply.error());
-    if (const auto any = check_any_answer(reply->nodes); !any) {
-        return report_error(terminal, any.error());
-    }
-    if (reply->metrics.empty()) {
-        return report_error(terminal, {Code::kNotFound,
-                                       "no metric has this in its name; `hamster metrics -all` "
-                                       "lists all"});
+    TRY_ASSIGN(const auto reply, ask(args, admin::get_metrics, request));
+    TRY(or_exit(kExitFailed, check_any_answer(reply.nodes)));
+    if (reply.metrics.empty()) {
+        return fail(Code::kNotFound,
+                    "no metric has this in its name; `hamster metrics -all` "
+                    "lists all");
     }
     if (!is_summary) {
-        return show(args, terminal, reply->as_sent, metrics_text(*reply));
+        return show(args, terminal, reply.as_sent, metrics_text(reply));
     }
-    return show(args, terminal, reply->as_sent,
-                summary_of(overview_since_start(*reply)) +
+    return show(args, terminal, reply.as_sent,
+                summary_of(overview_since_start(reply)) +
                     "\n\nMore: -all, -name TEXT, -history 24h, or `hamster top`.");
 }
 

@@ -22,16 +22,16 @@ using runtime::Task;
 
 namespace {
 
-Task<int> init(runtime::World* world, node::Options options, const Args* args, Terminal* terminal) {
+Task<Result<int>> init(runtime::World* world, node::Options options, const Args* args,
+                       Terminal* terminal) {
     crypto::OsKeySource keys;
     const bool encrypts = options.key_wrappers.present != nullptr;
-    auto made = co_await node::init_data_dir(world, &keys, std::move(options));
-    if (!made) co_return report_error(*terminal, made.error());
+    CO_TRY_ASSIGN(auto made, co_await node::init_data_dir(world, &keys, std::move(options)));
     terminal->out << fmt::format(
         "Initialised {0}: node {1} of cluster {2}.\n"
         "Copy {0}/{3} to a safe place: without it, the node does not start and the keys of all "
         "users are lost.\n{4}",
-        args->at("data-dir"), made->node.hex(), made->cluster.hex(), node::kSecretFile,
+        args->at("data-dir"), made.node.hex(), made.cluster.hex(), node::kSecretFile,
         next_step(flags_of_disks(*args)));
     if (encrypts) {
         terminal->out << "All objects will be encrypted. Give `serve` the same -master-key-... "
@@ -41,12 +41,12 @@ Task<int> init(runtime::World* world, node::Options options, const Args* args, T
 }
 
 // `would_survive_less`: it was refused for that reason.
-Task<int> join(runtime::World* world, node::Options options, std::string token, const Args* args,
-               Terminal* terminal, bool* would_survive_less) {
+Task<Result<int>> join(runtime::World* world, node::Options options, std::string token,
+                       const Args* args, Terminal* terminal, bool* would_survive_less) {
     crypto::OsKeySource keys;
     auto joined = co_await node::join_data_dir(world, &keys, std::move(options), std::move(token));
     *would_survive_less = !joined && joined.error().code == Code::kPrecondition;
-    if (!joined) co_return report_error(*terminal, joined.error());
+    CO_TRY(joined);
     terminal->out << fmt::format("Joined cluster {} as node {}.\n{}", joined->cluster.hex(),
                                  joined->node.hex(), next_step(flags_of_disks(*args)));
     co_return kExitOk;
@@ -66,44 +66,38 @@ Result<void> check_may_found(const Args& args) {
     return {};
 }
 
-int run_init(const Args& args, Terminal& terminal) {
-    const auto alone = check_may_found(args);
-    if (!alone) return report_error(terminal, alone.error(), kExitUsage);
-    auto described = node_options(args);
-    if (!described) return report_error(terminal, described.error(), kExitUsage);
-    const auto shortened = read_test_settings(terminal, &*described);
-    if (!shortened) return report_error(terminal, shortened.error(), kExitUsage);
+Exit run_init(const Args& args, Terminal& terminal) {
+    TRY(or_exit(kExitUsage, check_may_found(args)));
+    TRY_ASSIGN(auto described, or_exit(kExitUsage, node_options(args)));
+    TRY(or_exit(kExitUsage, read_test_settings(terminal, &described)));
     crypto::OsKeySource random;
-    auto wrappers = first_key_wrappers(args, terminal, &random);
-    if (!wrappers) return report_error(terminal, wrappers.error(), kExitUsage);
-    described->key_wrappers = std::move(*wrappers);
+    TRY_ASSIGN(auto wrappers, or_exit(kExitUsage, first_key_wrappers(args, terminal, &random)));
+    described.key_wrappers = std::move(wrappers);
     return run_with_open_disks(args, Absent::kCreate, terminal, [&](const Offline* offline) {
-        described->disks = offline->disks;
-        return init(offline->world, std::move(*described), &args, &terminal);
+        described.disks = offline->disks;
+        return init(offline->world, std::move(described), &args, &terminal);
     });
 }
 
-int run_join(const Args& args, Terminal& terminal) {
-    auto described = node_options(args);
-    if (!described) return report_error(terminal, described.error(), kExitUsage);
-    const auto shortened = read_test_settings(terminal, &*described);
-    if (!shortened) return report_error(terminal, shortened.error(), kExitUsage);
+Exit run_join(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto described, or_exit(kExitUsage, node_options(args)));
+    TRY(or_exit(kExitUsage, read_test_settings(terminal, &described)));
     // The node joins also without its master key, and seals its files when it starts.
     crypto::OsKeySource random;
-    described->key_wrappers =
+    described.key_wrappers =
         first_key_wrappers(args, terminal, &random).value_or(crypto::KeyWrappers{});
-    described->replaces = args.value("replaces").value_or("");
-    described->accepts_less_redundancy = args.is_on("accept-less-redundancy");
+    described.replaces = args.value("replaces").value_or("");
+    described.accepts_less_redundancy = args.is_on("accept-less-redundancy");
     bool would_survive_less = false;
     const auto attempt = [&](const Offline* offline) {
-        described->disks = offline->disks;
-        return join(offline->world, *described, args.at("token"), &args, &terminal,
+        described.disks = offline->disks;
+        return join(offline->world, described, args.at("token"), &args, &terminal,
                     &would_survive_less);
     };
     const int code = run_with_open_disks(args, Absent::kCreate, terminal, attempt);
     if (!would_survive_less || ::isatty(STDIN_FILENO) != 1) return code;
     if (!confirm("Join all the same? [y/N] ", "-accept-less-redundancy", terminal)) return code;
-    described->accepts_less_redundancy = true;
+    described.accepts_less_redundancy = true;
     return run_with_open_disks(args, Absent::kCreate, terminal, attempt);
 }
 

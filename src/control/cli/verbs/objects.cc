@@ -55,27 +55,25 @@ class Listing {
     std::uint64_t count_ = 0;
 };
 
-int run_objects(const Args& args, Terminal& terminal) {
+Exit run_objects(const Args& args, Terminal& terminal) {
     const bool wants_all = !args.is_on("at-risk") && !args.is_on("lost");
     admin::UnsafeRequest wanted{.at_risk = wants_all || args.is_on("at-risk"),
                                 .lost = wants_all || args.is_on("lost")};
     Listing listing(&terminal.out, args.is_on("json"));
     for (;;) {
-        const auto page = ask(args, admin::list_unsafe_objects, wanted);
-        if (!page) return report_failure(terminal, page.error());
-        const json::array as_sent = page->list_as_sent("objects");
-        for (std::size_t i = 0; i < page->objects.size(); ++i) {
-            listing.add(page->objects[i], as_sent[i]);
+        TRY_ASSIGN(const auto page, ask(args, admin::list_unsafe_objects, wanted));
+        const json::array as_sent = page.list_as_sent("objects");
+        for (std::size_t i = 0; i < page.objects.size(); ++i) {
+            listing.add(page.objects[i], as_sent[i]);
         }
         terminal.out << std::flush;
-        if (!page->next) break;
-        wanted.after = page->next;
+        if (!page.next) break;
+        wanted.after = page.next;
     }
     listing.end();
     if (wants_all || args.is_on("lost")) {
         const LossForm form = args.is_on("json") ? LossForm::kJson : LossForm::kText;
-        const auto printed = print_loss_records(args, "", form, terminal.out);
-        if (!printed) return report_failure(terminal, printed.error());
+        TRY(print_loss_records(args, "", form, terminal.out));
     }
     if (args.is_on("json")) terminal.out << "}\n";
     return kExitOk;

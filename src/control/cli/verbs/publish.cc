@@ -37,7 +37,7 @@ std::string publication_gist(const admin::Publication& site) {
     return text;
 }
 
-int run_publish(const Args& args, Terminal& terminal) {
+Exit run_publish(const Args& args, Terminal& terminal) {
     admin::PublishRequest request{.bucket = args.operands()[0],
                                   .action = args.is_on("off") ? "off" : "on",
                                   .dry_run = true,
@@ -48,15 +48,13 @@ int run_publish(const Args& args, Terminal& terminal) {
     const bool is_dry_run = args.is_on("dry-run");
     bool has_asked = false;
     if (!is_dry_run && !args.is_on("force")) {
-        const auto preview = ask(args, admin::publish_bucket, request);
-        if (!preview) return report_failure(terminal, preview.error());
-        has_asked = !preview->changes.empty();
+        TRY_ASSIGN(const auto preview, ask(args, admin::publish_bucket, request));
+        has_asked = !preview.changes.empty();
         const std::string question =
-            fmt::format("After this:\n{}Go on? [y/N] ", publication_details(*preview));
+            fmt::format("After this:\n{}Go on? [y/N] ", publication_details(preview));
         if (has_asked && !confirm(question, "-force", terminal)) return kExitFailed;
-        const auto again = ask(args, admin::publish_bucket, request);
-        if (!again) return report_failure(terminal, again.error());
-        if (publication_gist(*again) != publication_gist(*preview)) {
+        TRY_ASSIGN(const auto again, ask(args, admin::publish_bucket, request));
+        if (publication_gist(again) != publication_gist(preview)) {
             terminal.err << "hamster: nothing has been changed: the bucket's settings are no "
                             "longer the same. Run the command again\n";
             return kExitFailed;

@@ -160,40 +160,38 @@ int report_done(const Wanted& wanted, std::string_view more, Terminal* terminal)
     return kExitOk;
 }
 
-runtime::Task<int> recover(runtime::World* world, Wanted wanted, Terminal* terminal) {
+runtime::Task<Result<int>> recover(runtime::World* world, Wanted wanted, Terminal* terminal) {
     const std::filesystem::path backup(wanted.readable);
     std::unique_ptr<runtime::Disk> disk;  // where the backup is
     if (!backup.empty()) {
-        auto opened = runtime::real::open_disk(backup.parent_path().string(), false, &world->pool);
-        if (!opened) co_return report_error(*terminal, opened.error());
-        disk = std::move(*opened);
+        CO_TRY_ASSIGN(auto opened,
+                      runtime::real::open_disk(backup.parent_path().string(), false, &world->pool));
+        disk = std::move(opened);
     }
-    auto planned =
-        co_await node::plan_recovery(world, wanted.options, disk.get(), backup.filename().string());
-    if (!planned) co_return report_error(*terminal, planned.error());
-    if (planned->is_done) co_return report_done(wanted, "", terminal);
-    std::string question = source_text(*planned, wanted);
+    CO_TRY_ASSIGN(auto planned, co_await node::plan_recovery(world, wanted.options, disk.get(),
+                                                             backup.filename().string()));
+    if (planned.is_done) co_return report_done(wanted, "", terminal);
+    std::string question = source_text(planned, wanted);
     std::string then;
-    if (!planned->others.empty()) {
+    if (!planned.others.empty()) {
         then = "Then start the other nodes, with their data directories as they are.\n";
     }
-    if (!planned->loses_nothing()) {
-        question += others_text(*planned) + loss_text(*planned);
+    if (!planned.loses_nothing()) {
+        question += others_text(planned) + loss_text(planned);
         then += fmt::format(
             "Shards that this metadata does not know are kept, until you say that nothing newer "
             "will be restored:\n  hamster recover {} -drop-unknown\n",
             wanted.flags);
     }
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
-    auto done = co_await node::perform_recovery(world, wanted.options, std::move(*planned));
+    auto done = co_await node::perform_recovery(world, wanted.options, std::move(planned));
     log_recovery("Recover", wanted, done, *terminal);
-    if (!done) co_return report_error(*terminal, done.error());
+    CO_TRY(done);
     co_return report_done(wanted, then, terminal);
 }
 
-runtime::Task<int> rejoin(runtime::World* world, Wanted wanted, Terminal* terminal) {
-    auto checked = co_await node::check_rejoin(world);
-    if (!checked) co_return report_error(*terminal, checked.error());
+runtime::Task<Result<int>> rejoin(runtime::World* world, Wanted wanted, Terminal* terminal) {
+    CO_TRY(co_await node::check_rejoin(world));
     const std::string question =
         "This node sets its metadata aside, in meta/set-aside-N/. At its next start it gets the "
         "metadata of the others.\nIts shards stay. Do this only if other nodes have the metadata "
@@ -201,7 +199,7 @@ runtime::Task<int> rejoin(runtime::World* world, Wanted wanted, Terminal* termin
     if (!is_agreed(wanted, question, terminal)) co_return kExitFailed;
     auto done = co_await node::rejoin(world);
     log_recovery("Rejoin", wanted, done, *terminal);
-    if (!done) co_return report_error(*terminal, done.error());
+    CO_TRY(done);
     co_return report_done(wanted, "", terminal);
 }
 
@@ -219,35 +217,34 @@ std::string kept_text(const node::KeptShards& kept) {
                        fmt::join(kept.awaited, ", "));
 }
 
-runtime::Task<int> drop_unknown(runtime::World* world, Wanted wanted, Terminal* terminal) {
-    auto kept = co_await node::count_kept_shards(world, wanted.options);
-    if (!kept) co_return report_error(*terminal, kept.error());
+runtime::Task<Result<int>> drop_unknown(runtime::World* world, Wanted wanted, Terminal* terminal) {
+    CO_TRY_ASSIGN(auto kept, co_await node::count_kept_shards(world, wanted.options));
     terminal->out << "After this step on all nodes, lifecycle rules delete again. Check them and "
                      "the locks first.\n";
-    if (kept->unknown.shards + kept->misplaced.shards == 0 && !kept->has_uncounted) {
+    if (kept.unknown.shards + kept.misplaced.shards == 0 && !kept.has_uncounted) {
         terminal->out << "This node keeps 0 shards because of a recovery.\n";
-    } else if (!is_agreed(wanted, kept_text(*kept), terminal)) {
+    } else if (!is_agreed(wanted, kept_text(kept), terminal)) {
         co_return kExitFailed;
     }
     auto done = co_await node::release_kept_shards(world);
     log_recovery("DropUnknownShards", wanted, done, *terminal);
-    if (!done) co_return report_error(*terminal, done.error());
+    CO_TRY(done);
     terminal->out << "Shards without metadata are removed again, two hours after the start.\n";
     co_return report_done(wanted, "", terminal);
 }
 
-runtime::Task<int> go_on_without_disks(const Offline* offline, Wanted wanted, Terminal* terminal) {
+runtime::Task<Result<int>> go_on_without_disks(const Offline* offline, Wanted wanted,
+                                               Terminal* terminal) {
     const node::Process process{&offline->loops->control(), {}, &offline->loops->drives(), nullptr};
     const auto opened = co_await disks::DiskSet::open(
         process.control, process.drives, node::set_options(process.control, offline->disks));
     if (opened) {
-        co_return report_error(
-            *terminal, {Code::kPrecondition, (*opened)->has_labels()
-                                                 ? "this node has enough of its disks: start it"
-                                                 : "no node with several disks is there. Name all "
-                                                   "its disks, with -data-dir and -disks"});
+        co_return fail(Code::kPrecondition, (*opened)->has_labels()
+                                                ? "this node has enough of its disks: start it"
+                                                : "no node with several disks is there. Name all "
+                                                  "its disks, with -data-dir and -disks");
     }
-    if (!node::has_too_few_disks(opened.error())) co_return report_error(*terminal, opened.error());
+    if (!node::has_too_few_disks(opened.error())) co_return std::unexpected(opened.error());
     const char* const left = offline->labelled.size() == 1 ? "this disk" : "these disks";
     const std::string loss =
         opened.error().reason == Reason::kNoCurrentMirror
@@ -275,11 +272,11 @@ runtime::Task<int> go_on_without_disks(const Offline* offline, Wanted wanted, Te
     wanted.options.disks = offline->disks;
     auto done = co_await node::accept_lost_disks(process, wanted.options);
     log_recovery("AcceptLostDisks", wanted, done, *terminal);
-    if (!done) co_return report_error(*terminal, done.error());
+    CO_TRY(done);
     co_return report_done(wanted, "Then `hamster disk list` shows what to replace.\n", terminal);
 }
 
-int run_recover(const Args& args, Terminal& terminal) {
+Exit run_recover(const Args& args, Terminal& terminal) {
     Wanted wanted{args.at("data-dir"),
                   args.is_on("force"),
                   args.value("from").value_or(""),
@@ -296,16 +293,11 @@ int run_recover(const Args& args, Terminal& terminal) {
     const bool drops = args.is_on("drop-unknown");
     const bool rejoins = args.is_on("rejoin");
     if (rejoins && (drops || !wanted.backup.empty())) {
-        return report_error(terminal,
-                            {Code::kInvalid, "-rejoin goes with neither -from nor -drop-unknown"},
-                            kExitUsage);
+        return fail_usage("-rejoin goes with neither -from nor -drop-unknown");
     }
     if (args.is_on("lost-disks")) {
         if (rejoins || drops || !wanted.backup.empty()) {
-            return report_error(
-                terminal,
-                {Code::kInvalid, "run -lost-disks first, without -from, -rejoin or -drop-unknown"},
-                kExitUsage);
+            return fail_usage("run -lost-disks first, without -from, -rejoin or -drop-unknown");
         }
         return run_without_opening_disks(args, terminal, [&](const Offline* offline) {
             return go_on_without_disks(offline, wanted, &terminal);
@@ -313,7 +305,7 @@ int run_recover(const Args& args, Terminal& terminal) {
     }
     Result<ReadableFile> backup;
     if (!wanted.backup.empty() && !drops) backup = read_as_owner(wanted.data_dir, wanted.backup);
-    if (!backup) return report_error(terminal, backup.error());
+    if (!backup) return fail_with(kExitFailed, backup.error());
     wanted.readable = backup->path;
     const int code =
         run_with_open_disks(args, Absent::kRefuse, terminal, [&](const Offline* offline) {

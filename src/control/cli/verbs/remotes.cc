@@ -73,9 +73,8 @@ Result<admin::RemoteRequest> request_for_remote(const Args& args, Terminal& term
     return fail(Code::kInvalid, "say what to change: see `hamster help remote set`");
 }
 
-int run_remote_save(const Args& args, Terminal& terminal, bool is_new) {
-    auto request = request_for_remote(args, terminal, is_new);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
+Exit run_remote_save(const Args& args, Terminal& terminal, bool is_new) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, request_for_remote(args, terminal, is_new)));
     const auto text_of = [&](const admin::SavedRemote& saved) {
         std::string text = fmt::format("remote  {}\nurl     {}", saved.name, saved.shown_url);
         if (!saved.warning.empty()) {
@@ -88,14 +87,14 @@ int run_remote_save(const Args& args, Terminal& terminal, bool is_new) {
                            saved.name, flags_of_node(args));
     };
     return ask_and_show(args, terminal, is_new ? admin::add_remote : admin::set_remote,
-                        std::move(*request), text_of);
+                        std::move(request), text_of);
 }
 
-int run_remote_add(const Args& args, Terminal& terminal) {
+Exit run_remote_add(const Args& args, Terminal& terminal) {
     return run_remote_save(args, terminal, true);
 }
 
-int run_remote_set(const Args& args, Terminal& terminal) {
+Exit run_remote_set(const Args& args, Terminal& terminal) {
     return run_remote_save(args, terminal, false);
 }
 
@@ -120,11 +119,11 @@ std::string remote_list_text(const admin::RemoteList& list) {
     return text.empty() ? "There are no remotes. `hamster remote add NAME URL` makes one." : text;
 }
 
-int run_remote_list(const Args& args, Terminal& terminal) {
+Exit run_remote_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_remotes, {}, remote_list_text);
 }
 
-int run_remote_remove(const Args& args, Terminal& terminal) {
+Exit run_remote_remove(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::remove_remote, {.name = args.operands()[0]},
                         done_text);
 }

@@ -29,7 +29,7 @@ admin::LinkChoice chosen_links(const Args& args, const std::string& to) {
             .remote_bucket = slash == std::string::npos ? "" : to.substr(slash + 1)};
 }
 
-int run_replication_add(const Args& args, Terminal& terminal) {
+Exit run_replication_add(const Args& args, Terminal& terminal) {
     const admin::ReplicationRuleRequest request{.link = chosen_links(args, args.operands()[1]),
                                                 .prefix = args.value("prefix").value_or(""),
                                                 .markers = args.is_on("markers")};
@@ -47,7 +47,7 @@ int run_replication_add(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::add_replication, request, text_of);
 }
 
-int run_replication_remove(const Args& args, Terminal& terminal) {
+Exit run_replication_remove(const Args& args, Terminal& terminal) {
     return ask_and_show(
         args, terminal, admin::remove_replication, chosen_links(args, args.operands()[1]),
         [](const admin::RemovedReplication& removed) {
@@ -85,7 +85,7 @@ std::string replication_report_text(const admin::ReplicationReport& report) {
     return text;
 }
 
-int run_replication_status(const Args& args, Terminal& terminal) {
+Exit run_replication_status(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::get_replication,
                         {.bucket = args.operands().empty() ? "" : args.operands()[0]},
                         replication_report_text);
@@ -136,13 +136,12 @@ Result<admin::LinkTotals> verify_one_link(const Args& args, Terminal& terminal,
     return totals;
 }
 
-int run_replication_verify(const Args& args, Terminal& terminal) {
+Exit run_replication_verify(const Args& args, Terminal& terminal) {
     const admin::LinkChoice choice = chosen_links(args, args.value("remote").value_or(""));
-    const auto report = ask(args, admin::get_replication, {.bucket = choice.bucket});
-    if (!report) return report_failure(terminal, report.error());
+    TRY_ASSIGN(const auto report, ask(args, admin::get_replication, {.bucket = choice.bucket}));
     bool has_link = false;
     int code = kExitOk;
-    for (const admin::LinkReport& one : report->links) {
+    for (const admin::LinkReport& one : report.links) {
         const admin::LinkStatus& link = one.status;
         if (link.bucket != choice.bucket ||
             (!choice.remote.empty() && choice.remote != link.remote) ||
@@ -153,11 +152,10 @@ int run_replication_verify(const Args& args, Terminal& terminal) {
         if (const int own = verify_link(args, terminal, link); own != kExitOk) code = own;
     }
     if (has_link) return code;
-    return report_error(
-        terminal, {Code::kNotFound, "there is no such link: see `hamster replication status`"});
+    return fail(Code::kNotFound, "there is no such link: see `hamster replication status`");
 }
 
-int run_replication_skip(const Args& args, Terminal& terminal) {
+Exit run_replication_skip(const Args& args, Terminal& terminal) {
     const admin::FailedVersionsChoice request{
         .link = chosen_links(args, args.value("remote").value_or("")), .key = args.value("key")};
     return ask_and_show(
@@ -190,7 +188,7 @@ std::string accepted_replicas_text(const admin::ReplicasRequest& request,
     return text + fmt::format("  hamster replication add BUCKET NAME/{}", request.bucket);
 }
 
-int run_replication_accept(const Args& args, Terminal& terminal) {
+Exit run_replication_accept(const Args& args, Terminal& terminal) {
     const admin::ReplicasRequest request{.bucket = args.operands()[0],
                                          .user = args.value("user"),
                                          .unlocks = args.is_on("unlocks"),

@@ -59,7 +59,7 @@ std::string bug_report_name(std::string time) {
     return fmt::format("hamster-report-{}-{}.json", time.substr(0, 8), time.substr(8));
 }
 
-int run_bug_report(const Args& args, Terminal& terminal) {
+Exit run_bug_report(const Args& args, Terminal& terminal) {
     const auto report = ask(args, admin::get_report);
     if (!report) {
         const int code = report_failure(terminal, report.error());
@@ -76,8 +76,7 @@ int run_bug_report(const Args& args, Terminal& terminal) {
         terminal.out << content;
         return kExitOk;
     }
-    const auto written = write_bug_report(path, content);
-    if (!written) return report_error(terminal, written.error());
+    TRY(or_exit(kExitFailed, write_bug_report(path, content)));
     std::string text = fmt::format("Wrote {}: {}, {}.\n", base::escape_for_display(path),
                                    base::count_text(report->nodes.size(), "node"),
                                    base::bytes_text(content.size()));

@@ -68,7 +68,7 @@ int show_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& 
     return job.state == "done" ? kExitNotExact : kExitFailed;
 }
 
-int follow_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& begun) {
+Exit follow_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& begun) {
     if (!begun.is_running()) return show_restore(args, terminal, begun);
     terminal.err << fmt::format(
         "The cluster goes on if you end this command. To watch the restore, or to stop it:\n"
@@ -83,12 +83,12 @@ int follow_restore(const Args& args, Terminal& terminal, const admin::RestoreJob
             line.show(restore_progress_text(last.restore->counts.keys(), begun.expected_keys));
             return std::nullopt;
         });
-    if (!ended) return report_failure(terminal, ended.error());
+    TRY(ended);
     const std::optional<admin::RestoreJob>& job = ended->restore;
     if (job) return show_restore(args, terminal, *job);
-    return report_error(terminal, {Code::kConflict,
-                                   "the restore has ended, and the bucket is gone or has another "
-                                   "one by now. `hamster audit -kind restore` says how it ended"});
+    return fail(Code::kConflict,
+                "the restore has ended, and the bucket is gone or has another "
+                "one by now. `hamster audit -kind restore` says how it ended");
 }
 
 // Writes every key of a preview as it comes, so that memory does not grow with their number.
@@ -166,8 +166,8 @@ Result<admin::RestorePreview> show_preview(const Args& args, Terminal& terminal,
 }
 
 // "2h" is another time whenever it is typed.
-int join_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& running,
-                 const admin::RestorePreviewRequest& wanted) {
+Exit join_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& running,
+                  const admin::RestorePreviewRequest& wanted) {
     const bool is_same_time =
         wanted.to == running.asked ||
         base::parse_point_in_time(wanted.to, 0) == base::parse_point_in_time(running.to, 0);
@@ -176,31 +176,29 @@ int join_restore(const Args& args, Terminal& terminal, const admin::RestoreJob& 
         return follow_restore(args, terminal, running);
     }
     terminal.err << restore_outcome_text(running, flags_of_node(args));
-    return report_error(
-        terminal,
-        {Code::kConflict, fmt::format("a bucket has one restore at a time. Wait for this one, or "
-                                      "stop it: hamster restore {} -stop {}",
-                                      shell_word(running.bucket), flags_of_node(args))});
+    return fail(Code::kConflict,
+                fmt::format("a bucket has one restore at a time. Wait for this one, or "
+                            "stop it: hamster restore {} -stop {}",
+                            shell_word(running.bucket), flags_of_node(args)));
 }
 
-int preview_and_restore(const Args& args, Terminal& terminal,
-                        const admin::RestorePreviewRequest& wanted) {
-    const auto whole = show_preview(args, terminal, wanted);
-    if (!whole) return report_failure(terminal, whole.error());
-    const bool is_exact = would_be_exact(*whole);
+Exit preview_and_restore(const Args& args, Terminal& terminal,
+                         const admin::RestorePreviewRequest& wanted) {
+    TRY_ASSIGN(const auto whole, show_preview(args, terminal, wanted));
+    const bool is_exact = would_be_exact(whole);
     if (args.is_on("dry-run")) {
         if (!args.is_on("json")) terminal.out << "Nothing was changed: this is a dry run.\n";
         return is_exact ? kExitOk : kExitNotExact;
     }
-    if (whole->counts.changed() == 0) {
+    if (whole.counts.changed() == 0) {
         const admin::RestoreJob none{.bucket = wanted.bucket,
                                      .prefix = wanted.prefix,
-                                     .to = whole->to,
+                                     .to = whole.to,
                                      .asked = wanted.to,
                                      .state = "done",
-                                     .counts = whole->counts,
-                                     .left_out = whole->keys,
-                                     .unknown_before = whole->unknown_before,
+                                     .counts = whole.counts,
+                                     .left_out = whole.keys,
+                                     .unknown_before = whole.unknown_before,
                                      .exact = is_exact};
         show(args, terminal, admin::to_json(none),
              is_exact ? "Nothing to do: all is as it was." : "Nothing more can be restored.");
@@ -208,33 +206,29 @@ int preview_and_restore(const Args& args, Terminal& terminal,
     }
     const std::string question =
         fmt::format("Change {}? No version is removed, so you can undo it. [y/N] ",
-                    base::count_text(whole->counts.changed(), "key"));
-    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
-    const auto begun = ask(args, admin::begin_restore,
-                           {.bucket = wanted.bucket,
-                            .to = whole->to,
-                            .prefix = wanted.prefix,
-                            .asked = wanted.to,
-                            .expected_keys = whole->counts.keys()});
-    if (!begun) return report_failure(terminal, begun.error());
-    return follow_restore(args, terminal, *begun);
+                    base::count_text(whole.counts.changed(), "key"));
+    if (!is_confirmed(args, terminal, question)) return kExitFailed;
+    TRY_ASSIGN(const auto begun, ask(args, admin::begin_restore,
+                                     {.bucket = wanted.bucket,
+                                      .to = whole.to,
+                                      .prefix = wanted.prefix,
+                                      .asked = wanted.to,
+                                      .expected_keys = whole.counts.keys()}));
+    return follow_restore(args, terminal, begun);
 }
 
-int run_restore(const Args& args, Terminal& terminal) {
-    if (const auto checked = check_restore_flags(args); !checked) {
-        return report_error(terminal, checked.error(), kExitUsage);
-    }
+Exit run_restore(const Args& args, Terminal& terminal) {
+    TRY(or_exit(kExitUsage, check_restore_flags(args)));
     const std::string& bucket = args.operands()[0];
-    const auto last = ask(args, args.is_on("stop") ? admin::stop_restore : admin::get_restore,
-                          {.bucket = bucket});
-    if (!last) return report_failure(terminal, last.error());
-    const std::optional<admin::RestoreJob>& job = last->restore;
+    TRY_ASSIGN(const auto last,
+               ask(args, args.is_on("stop") ? admin::stop_restore : admin::get_restore,
+                   {.bucket = bucket}));
+    const std::optional<admin::RestoreJob>& job = last.restore;
     if (args.is_on("stop") || args.is_on("watch")) {
         if (!job) {
-            return report_error(terminal,
-                                {Code::kNotFound, "bucket " + bucket + " has had no restore"});
+            return fail(Code::kNotFound, "bucket " + bucket + " has had no restore");
         }
-        const int code = follow_restore(args, terminal, *job);
+        const int code = report_exit(terminal, follow_restore(args, terminal, *job));
         return args.is_on("stop") ? kExitOk : code;
     }
     const admin::RestorePreviewRequest wanted{

@@ -157,20 +157,18 @@ class Report {
 };
 
 // The last section, and the end of a JSON document.
-int end_with_losses(const Args& args, Form form, Terminal& terminal) {
+Exit end_with_losses(const Args& args, Form form, Terminal& terminal) {
     const LossForm as = form == Form::kJson  ? LossForm::kJson
                         : form == Form::kCsv ? LossForm::kCsv
                                              : LossForm::kText;
-    const auto printed = print_loss_records(args, args.operands()[0], as, terminal.out);
-    if (!printed) return report_failure(terminal, printed.error());
+    TRY(print_loss_records(args, args.operands()[0], as, terminal.out));
     if (form == Form::kJson) terminal.out << "}\n";
     return kExitOk;
 }
 
-int run_retention_report(const Args& args, Terminal& terminal) {
+Exit run_retention_report(const Args& args, Terminal& terminal) {
     if (args.is_on("json") && args.is_on("csv")) {
-        terminal.err << "hamster: -json and -csv do not go together\n";
-        return kExitUsage;
+        return fail_usage("-json and -csv do not go together");
     }
     const Form form = args.is_on("json")  ? Form::kJson
                       : args.is_on("csv") ? Form::kCsv
@@ -178,30 +176,28 @@ int run_retention_report(const Args& args, Terminal& terminal) {
     admin::RetentionRequest wanted{.bucket = args.operands()[0]};
     std::optional<Report> report;  // nothing is printed if the first page fails
     for (;;) {
-        const auto page = ask(args, admin::get_retention_report, wanted);
-        if (!page) return report_failure(terminal, page.error());
+        TRY_ASSIGN(const auto page, ask(args, admin::get_retention_report, wanted));
         if (!report) report.emplace(&terminal.out, form);
-        const json::array as_sent = page->list_as_sent("versions");
-        for (std::size_t i = 0; i < page->versions.size(); ++i) {
-            report->add(page->versions[i], as_sent[i]);
+        const json::array as_sent = page.list_as_sent("versions");
+        for (std::size_t i = 0; i < page.versions.size(); ++i) {
+            report->add(page.versions[i], as_sent[i]);
         }
         terminal.out << std::flush;
-        if (!page->next) {
-            report->end(*page);
-            if (const auto& limit = page->default_cut_to)
+        if (!page.next) {
+            report->end(page);
+            if (const auto& limit = page.default_cut_to)
                 terminal.out << cut_default_text(*limit, form);
             return end_with_losses(args, form, terminal);
         }
-        wanted.after = page->next;
+        wanted.after = page.next;
     }
 }
 
-int run_retention_release(const Args& args, Terminal& terminal) {
+Exit run_retention_release(const Args& args, Terminal& terminal) {
     const std::string& bucket = args.operands()[0];
-    const auto hold = ask(args, admin::get_bucket_hold, {.bucket = bucket});
-    if (!hold) return report_failure(terminal, hold.error());
-    if (hold->held) {
-        for (const admin::Rollback& rollback : hold->rollbacks) {
+    TRY_ASSIGN(const auto hold, ask(args, admin::get_bucket_hold, {.bucket = bucket}));
+    if (hold.held) {
+        for (const admin::Rollback& rollback : hold.rollbacks) {
             if (rollback.holds) terminal.err << rollback_text(rollback);
         }
         terminal.err << fmt::format(
@@ -212,28 +208,25 @@ int run_retention_release(const Args& args, Terminal& terminal) {
             bucket);
         const std::string question =
             fmt::format("Have you set the missing locks again? Release {}? [y/N] ", bucket);
-        if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
-        const auto shown = static_cast<std::uint32_t>(hold->rollbacks.size());
-        const auto done = ask(args, admin::release_bucket, {.rollbacks = shown, .bucket = bucket});
-        if (!done) return report_failure(terminal, done.error());
+        if (!is_confirmed(args, terminal, question)) return kExitFailed;
+        const auto shown = static_cast<std::uint32_t>(hold.rollbacks.size());
+        TRY(ask(args, admin::release_bucket, {.rollbacks = shown, .bucket = bucket}));
     }
-    return show(args, terminal, json::object{{"bucket", bucket}, {"released", hold->held}},
-                bucket + (hold->held ? " is released: versions without a lock can be deleted again."
-                                     : " is not held: nothing was changed."));
+    return show(args, terminal, json::object{{"bucket", bucket}, {"released", hold.held}},
+                bucket + (hold.held ? " is released: versions without a lock can be deleted again."
+                                    : " is not held: nothing was changed."));
 }
 
-int run_accept_time(const Args& args, Terminal& terminal) {
-    const auto status = ask(args, admin::get_status);
-    if (!status) return report_failure(terminal, status.error());
-    const std::string& time = status->here.time;
+Exit run_accept_time(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto status, ask(args, admin::get_status));
+    const std::string& time = status.here.time;
     const std::string question = fmt::format(
         "The clocks of the cluster say that it is {}. Locks have counted {} less.\n"
         "If the clocks are right, locks can count this time, too; some may end at once.\n"
         "Is it {}? [y/N] ",
-        time, base::duration_text(status->here.lock_seconds_behind), time);
-    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
-    const auto accepted = ask(args, admin::accept_time, {.time = time});
-    if (!accepted) return report_failure(terminal, accepted.error());
+        time, base::duration_text(status.here.lock_seconds_behind), time);
+    if (!is_confirmed(args, terminal, question)) return kExitFailed;
+    TRY(ask(args, admin::accept_time, {.time = time}));
     return show(args, terminal, json::object{{"time", time}},
                 fmt::format("Locks count all time until {}.", time));
 }
@@ -289,30 +282,28 @@ std::string text_of_reset(const admin::DatesReset& reset, const LocksDatedAhead&
         text, base::count_text(locks.count, "lock"), locks.text);
 }
 
-int run_reset_dates(const Args& args, Terminal& terminal) {
-    const auto status = ask(args, admin::get_status);
-    if (!status) return report_failure(terminal, status.error());
-    const std::string& time = status->here.time;
+Exit run_reset_dates(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto status, ask(args, admin::get_status));
+    const std::string& time = status.here.time;
     const std::string question = fmt::format(
         "The clocks of the cluster say that it is {}. Its dates are {} ahead.\n"
         "If the clocks are behind, set them instead: new objects would expire too early.\n"
         "Is it {}? [y/N] ",
-        time, base::duration_text(status->here.dates_seconds_ahead), time);
-    if (!args.is_on("force") && !confirm(question, "-force", terminal)) return kExitFailed;
-    const auto reset = ask(args, admin::reset_dates, {.time = time});
-    if (!reset) return report_failure(terminal, reset.error());
-    auto locks = locks_dated_ahead(args, reset->lock_buckets);
+        time, base::duration_text(status.here.dates_seconds_ahead), time);
+    if (!is_confirmed(args, terminal, question)) return kExitFailed;
+    TRY_ASSIGN(const auto reset, ask(args, admin::reset_dates, {.time = time}));
+    auto locks = locks_dated_ahead(args, reset.lock_buckets);
     if (!locks) {
         locks.error().context.insert(0, "dates are reset; run this again to list the locks: ");
-        return report_failure(terminal, locks.error());
+        return std::unexpected(locks.error());
     }
     return show(args, terminal,
                 json::object{{"time", time},
-                             {"seconds_back", reset->seconds_back},
-                             {"seconds_ahead", reset->seconds_ahead},
+                             {"seconds_back", reset.seconds_back},
+                             {"seconds_ahead", reset.seconds_ahead},
                              {"locks_dated_ahead", locks->count},
                              {"locks", locks->first}},
-                text_of_reset(*reset, *locks));
+                text_of_reset(reset, *locks));
 }
 
 constexpr Flag kReportFlags[] = {

@@ -41,9 +41,8 @@ std::string progress_of(const admin::RotationProgress& rotation) {
     return fmt::format("waiting for {}", fmt::join(rotation.waits_for, "; "));
 }
 
-int rotate_whole(const Args& args, Terminal& terminal, const RotationWords& words) {
-    const auto begun = ask(args, words.begin);
-    if (!begun) return report_failure(terminal, begun.error());
+Exit rotate_whole(const Args& args, Terminal& terminal, const RotationWords& words) {
+    TRY(ask(args, words.begin));
     if (args.is_on("no-wait")) {
         terminal.out << (args.is_on("json") ? "{}\n" : words.begun);
         return kExitOk;
@@ -55,15 +54,15 @@ int rotate_whole(const Args& args, Terminal& terminal, const RotationWords& word
             line.show(progress_of(rotation));
             return std::nullopt;
         });
-    if (!done) return report_failure(terminal, done.error());
+    TRY(done);
     terminal.out << (args.is_on("json") ? "{}\n" : words.done);
     return kExitOk;
 }
 
-int run_rotate_secret(const Args& args, Terminal& terminal) {
+Exit run_rotate_secret(const Args& args, Terminal& terminal) {
     return rotate_whole(args, terminal, kSecretWords);
 }
-int run_rotate_ca(const Args& args, Terminal& terminal) {
+Exit run_rotate_ca(const Args& args, Terminal& terminal) {
     return rotate_whole(args, terminal, kCaWords);
 }
 

@@ -71,11 +71,10 @@ Result<std::string> unread_disks_in(const Args& args, const admin::Status& statu
     return fmt::format("{}", fmt::join(names, ", "));
 }
 
-int run_scrub(const Args& args, Terminal& terminal) {
-    auto begun = ask(args, admin::start_scrub);
-    if (!begun) return report_failure(terminal, begun.error());
+Exit run_scrub(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto begun, ask(args, admin::start_scrub));
     if (args.is_on("no-wait")) {
-        return show(args, terminal, begun->as_sent,
+        return show(args, terminal, begun.as_sent,
                     "The scrub has begun: `hamster jobs` shows how far it is.");
     }
     std::uint64_t seen_uptime = 0;
@@ -85,14 +84,14 @@ int run_scrub(const Args& args, Terminal& terminal) {
             TRY_ASSIGN(const auto status, ask(args, admin::get_status));
             if (status.here.uptime_seconds < seen_uptime) return status.here;
             seen_uptime = status.here.uptime_seconds;
-            if (status.here.scrub_passes >= begun->scrub_passes) {
+            if (status.here.scrub_passes >= begun.scrub_passes) {
                 TRY_ASSIGN(unread, unread_disks_in(args, status));
                 if (!unread.empty()) return status.here;
                 // All are in use. Only a later status knows of each one that has just come.
                 TRY_ASSIGN(const auto later, ask(args, admin::get_status));
                 if (later.here.disks_since_scrub == 0) return later.here;
                 line.show("a disk came into use too late: the scrub begins again");
-                TRY_ASSIGN(*begun, ask(args, admin::start_scrub));
+                TRY_ASSIGN(begun, ask(args, admin::start_scrub));
                 return std::nullopt;
             }
             const std::string& damage = status.here.contradictions.detail;
@@ -100,32 +99,28 @@ int run_scrub(const Args& args, Terminal& terminal) {
             line.show(fmt::format("{} %", status.here.scrub_percent));
             return std::nullopt;
         });
-    if (!done) return report_failure(terminal, done.error());
+    TRY(done);
     if (done->uptime_seconds < seen_uptime) {  // a restart forgets what was asked for
-        return report_failure(
-            terminal, {Code::kUnavailable, "the node was restarted meanwhile: scrub again"});
+        return fail(Code::kUnavailable, "the node was restarted meanwhile: scrub again");
     }
-    if (done->scrub_passes < begun->scrub_passes) {
-        return report_failure(
-            terminal, {Code::kCorrupt, "not everything was read: " + done->contradictions.detail});
+    if (done->scrub_passes < begun.scrub_passes) {
+        return fail(Code::kCorrupt, "not everything was read: " + done->contradictions.detail);
     }
     if (!unread.empty()) {
-        return report_error(
-            terminal, {Code::kIo, fmt::format("not everything was read, because disks are down: "
-                                              "{}. Damaged shards found since the node started: {}",
-                                              unread, done->scrub_damaged_shards)});
+        return fail(Code::kIo, fmt::format("not everything was read, because disks are down: "
+                                           "{}. Damaged shards found since the node started: {}",
+                                           unread, done->scrub_damaged_shards));
     }
     if (done->contradictions.recent && done->contradictions.count == 0) {
-        return report_error(terminal, {Code::kCorrupt, done->contradictions.detail +
-                                                           ". `hamster status` says what to do"});
+        return fail(Code::kCorrupt,
+                    done->contradictions.detail + ". `hamster status` says what to do");
     }
     if (!done->scrub_failure.empty()) {
-        return report_error(
-            terminal,
-            {Code::kCorrupt,
-             fmt::format("the scrub of the metadata has failed: {}. The node tries again. Keep it "
-                         "running, and run `hamster backup-metadata FILE` now",
-                         done->scrub_failure)});
+        return fail(
+            Code::kCorrupt,
+            fmt::format("the scrub of the metadata has failed: {}. The node tries again. Keep it "
+                        "running, and run `hamster backup-metadata FILE` now",
+                        done->scrub_failure));
     }
     return show(args, terminal,
                 json::object{{"damaged_shards", done->scrub_damaged_shards},

@@ -227,11 +227,10 @@ Task<int> serve_main(Loops* loops, node::Options options, node::BootstrapOptions
 
 }  // namespace
 
-int run_serve(const Args& args, Terminal& terminal) { return run_serve_with(args, terminal, {}); }
+Exit run_serve(const Args& args, Terminal& terminal) { return run_serve_with(args, terminal, {}); }
 
-int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks) {
-    auto logging = set_up_log(args, terminal);
-    if (!logging) return report_error(terminal, logging.error(), kExitUsage);
+Exit run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks) {
+    TRY(or_exit(kExitUsage, set_up_log(args, terminal)));
     forbid_cores();
     for (const std::string& text : setting_warnings(args, terminal)) LOG_WARN("cli", "{}", text);
     crypto::OsKeySource random;
@@ -239,10 +238,9 @@ int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks
     auto options = whole_options(args, terminal, &random);
     if (!options) {  // a name that cannot be resolved yet is worth another start
         const bool may_pass = options.error().code == Code::kUnavailable;
-        return report_error(terminal, options.error(), may_pass ? kExitFailed : kExitUsage);
+        return fail_with(may_pass ? kExitFailed : kExitUsage, options.error());
     }
-    const auto adjusted = hooks.adjust ? hooks.adjust(&random, &*options) : Result<void>{};
-    if (!adjusted) return report_error(terminal, adjusted.error());
+    TRY(or_exit(kExitFailed, hooks.adjust ? hooks.adjust(&random, &*options) : Result<void>{}));
     fit_to_process(&*options);
     options->system = system_facts();
     for (const EffectiveSetting& setting : effective_settings(args, options)) {
@@ -258,7 +256,7 @@ int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks
     const node::BootstrapOptions bootstrap{args.value("token").value_or(""), args.is_on("init"),
                                            hooks.may_serve};
     auto loops = Loops::create({});
-    if (!loops) return report_error(terminal, node::explain_disk_failure(loops.error()));
+    if (!loops) return fail_with(kExitFailed, node::explain_disk_failure(loops.error()));
     Loops* const raw = loops->get();
     const char* const supervisor = terminal.env("NOTIFY_SOCKET");
     Serving serving{runtime::real::SystemdNotifier(supervisor == nullptr ? "" : supervisor)};

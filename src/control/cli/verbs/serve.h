@@ -11,7 +11,7 @@
 
 namespace hamster::cli {
 
-int run_serve(const Args& args, Terminal& terminal);
+Exit run_serve(const Args& args, Terminal& terminal);
 
 // What `server` adds. Each may be null.
 struct ServeHooks {
@@ -19,6 +19,6 @@ struct ServeHooks {
     std::function<bool(const node::Identity&)> may_serve;  // as in node::BootstrapOptions
     std::function<void(const node::Options&)> on_ready;
 };
-int run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks);
+Exit run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks);
 
 }  // namespace hamster::cli

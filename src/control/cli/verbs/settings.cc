@@ -34,11 +34,11 @@ std::string settings_text(const Reply<admin::Settings>& settings) {
     return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
-int run_settings_show(const Args& args, Terminal& terminal) {
+Exit run_settings_show(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::get_settings, {}, settings_text);
 }
 
-int run_settings_set(const Args& args, Terminal& terminal) {
+Exit run_settings_set(const Args& args, Terminal& terminal) {
     constexpr std::string_view kChoices =
         "on off none default BucketOwnerEnforced BucketOwnerPreferred ObjectWriter";
     return ask_and_show(args, terminal, admin::set_setting,

@@ -79,9 +79,8 @@ Result<admin::PairSiteRequest> request_to_pair(const Args& args, Terminal& termi
     return admin::PairSiteRequest{.token = base::as_valid_utf8(token), .force = force};
 }
 
-int run_site_pair(const Args& args, Terminal& terminal) {
-    auto request = request_to_pair(args, terminal);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
+Exit run_site_pair(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, request_to_pair(args, terminal)));
     const auto text_of = [&](const admin::PairedSite& paired) {
         if (!paired.token.empty())
             return "This is the first site.\n" + site_token_text(args, paired);
@@ -90,7 +89,7 @@ int run_site_pair(const Args& args, Terminal& terminal) {
             "  hamster site status -watch {}{}",
             flags_of_node(args), site_warning_text(paired.warning));
     };
-    return ask_and_show(args, terminal, admin::pair_site, std::move(*request), text_of);
+    return ask_and_show(args, terminal, admin::pair_site, std::move(request), text_of);
 }
 
 Result<admin::SetSiteRequest> request_to_set_site(const Args& args) {
@@ -108,10 +107,9 @@ Result<admin::SetSiteRequest> request_to_set_site(const Args& args) {
     return fail(Code::kInvalid, "say what to change: see `hamster help site set`");
 }
 
-int run_site_set(const Args& args, Terminal& terminal) {
-    auto request = request_to_set_site(args);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
-    return ask_and_show(args, terminal, admin::set_site, std::move(*request),
+Exit run_site_set(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, request_to_set_site(args)));
+    return ask_and_show(args, terminal, admin::set_site, std::move(request),
                         [](const admin::PairedSite& paired) {
                             return "Done." + site_warning_text(paired.warning);
                         });
@@ -131,36 +129,34 @@ Result<SiteReply> wait_for_site(const Args& args, Terminal& terminal,
     });
 }
 
-int run_site_status(const Args& args, Terminal& terminal) {
+Exit run_site_status(const Args& args, Terminal& terminal) {
     auto site = ask(args, admin::get_site);
     if (site && !site->ready && args.is_on("watch")) {
         site =
             wait_for_site(args, terminal, [](const admin::SiteStatus& now) { return now.ready; });
     }
-    if (!site) return report_failure(terminal, site.error());
+    TRY(site);
     show(args, terminal, site->as_sent, site_status_text(*site));
     return site->ready ? kExitOk : kExitFailed;
 }
 
-int run_site_verify(const Args& args, Terminal& terminal) {
+Exit run_site_verify(const Args& args, Terminal& terminal) {
     auto site = ask(args, admin::get_site);
-    if (!site) return report_failure(terminal, site.error());
+    TRY(site);
     if (site->remote.empty()) {
-        return report_error(
-            terminal, {Code::kInvalid,
-                       "only the first site of a pair can compare: see `hamster site status`"});
+        return fail(Code::kInvalid,
+                    "only the first site of a pair can compare: see `hamster site status`");
     }
-    const auto report = ask(args, admin::get_replication);
-    if (!report) return report_failure(terminal, report.error());
+    TRY_ASSIGN(const auto report, ask(args, admin::get_replication));
     std::uint64_t equal = 0;
     std::uint64_t compared = 0;
-    for (const admin::LinkReport& link : report->links) {
+    for (const admin::LinkReport& link : report.links) {
         if (link.status.remote != site->remote) continue;
         ++compared;
         if (verify_link(args, terminal, link.status) == kExitOk) ++equal;
     }
     site = ask(args, admin::get_site);
-    if (!site) return report_failure(terminal, site.error());
+    TRY(site);
     // A bucket may have got its link meanwhile.
     const std::uint64_t all = std::max(compared, site->buckets);
     const bool is_equal = equal == all && site->ready;
@@ -172,7 +168,7 @@ int run_site_verify(const Args& args, Terminal& terminal) {
     return is_equal ? kExitOk : kExitFailed;
 }
 
-int run_site_leave_out(const Args& args, Terminal& terminal) {
+Exit run_site_leave_out(const Args& args, Terminal& terminal) {
     const admin::LeaveOutRequest request{.bucket = args.operands()[0], .off = args.is_on("off")};
     return ask_and_show(
         args, terminal, admin::leave_out_of_site, request, [&](const admin::Nothing& /*answer*/) {
@@ -214,28 +210,25 @@ Result<void> compare_before_hand_over(const Args& args, Terminal& terminal) {
     return {};
 }
 
-int run_site_hand_over(const Args& args, Terminal& terminal) {
+Exit run_site_hand_over(const Args& args, Terminal& terminal) {
     const bool off = args.is_on("off");
-    const auto compared = off ? Result<void>() : compare_before_hand_over(args, terminal);
-    if (!compared) return report_failure(terminal, compared.error());
-    const auto begun = ask(args, admin::hand_over_site, {.off = off});
-    if (!begun) return report_failure(terminal, begun.error());
+    TRY(off ? Result<void>() : compare_before_hand_over(args, terminal));
+    TRY_ASSIGN(const auto begun, ask(args, admin::hand_over_site, {.off = off}));
     if (args.is_on("no-wait")) {
-        return show(args, terminal, begun->as_sent, "It has begun. See `hamster site status`.");
+        return show(args, terminal, begun.as_sent, "It has begun. See `hamster site status`.");
     }
     if (!off) {
         terminal.err << "Clients can only read here now, also if you interrupt this command. -off "
                         "takes it back.\n";
     }
-    const auto site = wait_for_site(args, terminal, [](const admin::SiteStatus& now) {
-        return now.nothing_missing || !now.read_only || hand_over_needs_verify(now);
-    });
-    if (!site) return report_failure(terminal, site.error());
-    if (off ? site->read_only : !site->nothing_missing) {
-        show(args, terminal, site->as_sent, site_status_text(*site));
+    TRY_ASSIGN(const auto site, wait_for_site(args, terminal, [](const admin::SiteStatus& now) {
+                   return now.nothing_missing || !now.read_only || hand_over_needs_verify(now);
+               }));
+    if (off ? site.read_only : !site.nothing_missing) {
+        show(args, terminal, site.as_sent, site_status_text(site));
         return kExitFailed;
     }
-    return show(args, terminal, site->as_sent,
+    return show(args, terminal, site.as_sent,
                 off ? "This site takes writes again."
                     : "All has arrived. At the second site, run:\n\n"
                       "  hamster site promote -pair URL-OF-THIS-SITE\n\n"
@@ -254,10 +247,10 @@ std::string promoted_site_text(const Args& args, const admin::PromotedSite& prom
                       flags_of_node(args), site_warning_text(promoted.paired.warning));
 }
 
-int run_site_promote(const Args& args, Terminal& terminal) {
+Exit run_site_promote(const Args& args, Terminal& terminal) {
     auto way = way_to_site(args, args.value("pair"));
     if (way && way->ca && !way->url) way = fail(Code::kInvalid, "-ca needs -pair");
-    if (!way) return report_error(terminal, way.error(), kExitUsage);
+    if (!way) return fail_with(kExitUsage, way.error());
     admin::PromoteSiteRequest request{
         .agreed = args.is_on("force"), .url = way->url.value_or(""), .ca = way->ca.value_or("")};
     auto promoted = ask(args, admin::promote_site, request);
@@ -272,16 +265,15 @@ int run_site_promote(const Args& args, Terminal& terminal) {
         }
         promoted = ask(args, admin::promote_site, request);
     }
-    if (!promoted) return report_failure(terminal, promoted.error());
+    TRY(promoted);
     return show(args, terminal, promoted->as_sent, promoted_site_text(args, *promoted));
 }
 
-int run_site_unpair(const Args& args, Terminal& terminal) {
-    if (!args.is_on("force") &&
-        !confirm(
+Exit run_site_unpair(const Args& args, Terminal& terminal) {
+    if (!is_confirmed(
+            args, terminal,
             "Nothing will follow any more, and to pair again takes a new token. Both sites keep\n"
-            "what they have, and this one takes writes. End the pairing? [y/N] ",
-            "-force", terminal)) {
+            "what they have, and this one takes writes. End the pairing? [y/N] ")) {
         return kExitFailed;
     }
     return ask_and_show(

@@ -33,7 +33,7 @@ Result<void> show_site_pages(const Args& args, Terminal& terminal,
     }
 }
 
-int show_site_consent(const Args& args, Terminal& terminal) {
+Exit show_site_consent(const Args& args, Terminal& terminal) {
     bool is_open = false;
     const auto lines_of = [&is_open](const admin::ConsentList& page) {
         std::string text;
@@ -43,8 +43,7 @@ int show_site_consent(const Args& args, Terminal& terminal) {
         }
         return text;
     };
-    const auto shown = show_site_pages(args, terminal, admin::list_consent, {}, lines_of);
-    if (!shown) return report_failure(terminal, shown.error());
+    TRY(show_site_pages(args, terminal, admin::list_consent, {}, lines_of));
     if (args.is_on("json")) return kExitOk;
     if (!is_open) return show(args, terminal, {}, "Nothing waits for the consent of this site.");
     return show(
@@ -62,7 +61,7 @@ std::vector<std::string> consent_ids(const Args& args, std::string_view flag) {
     return {words.begin(), words.end()};
 }
 
-int run_site_consent(const Args& args, Terminal& terminal) {
+Exit run_site_consent(const Args& args, Terminal& terminal) {
     if (!args.was_given("accept") && !args.was_given("refuse"))
         return show_site_consent(args, terminal);
     const admin::ConsentDecision decision{.accept = consent_ids(args, "accept"),
@@ -95,7 +94,7 @@ std::string allowances_text(const admin::SiteAllowances& all) {
     return text.empty() ? "No bucket allows anything without consent." : text;
 }
 
-int run_site_allow(const Args& args, Terminal& terminal) {
+Exit run_site_allow(const Args& args, Terminal& terminal) {
     const bool has_bucket = !args.operands().empty();
     const admin::SiteAllowance request{.bucket = has_bucket ? args.operands()[0] : "",
                                        .unlocks = args.is_on("unlocks"),
@@ -110,7 +109,7 @@ int run_site_allow(const Args& args, Terminal& terminal) {
         const Error wrong{
             Code::kInvalid,
             "give a bucket, and either what it allows or -off: see `hamster help site allow`"};
-        return report_error(terminal, wrong, kExitUsage);
+        return fail_with(kExitUsage, wrong);
     }
     return ask_and_show(args, terminal, admin::allow_at_site, request, allowance_text);
 }
@@ -128,11 +127,10 @@ std::string only_here_lines(const admin::OnlyHere& page) {
     return text + fmt::format("Only at this site: {}.\n", base::count_text(page.total, "version"));
 }
 
-int run_site_only_here(const Args& args, Terminal& terminal) {
+Exit run_site_only_here(const Args& args, Terminal& terminal) {
     const admin::OnlyHereQuery query{.bucket = args.value("bucket").value_or("")};
-    const auto shown =
-        show_site_pages(args, terminal, admin::list_only_here, query, only_here_lines);
-    return shown ? kExitOk : report_failure(terminal, shown.error());
+    TRY(show_site_pages(args, terminal, admin::list_only_here, query, only_here_lines));
+    return kExitOk;
 }
 
 constexpr Flag kSiteConsentFlags[] = {kLocalNode,

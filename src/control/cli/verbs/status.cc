@@ -171,7 +171,7 @@ Result<Reply<admin::Status>> ask_until_known(const Args& args) {
 }
 
 // Its line goes to stdout also after an error: that is what monitoring programs show.
-int run_status_check(const Args& args, Terminal& terminal) {
+Exit run_status_check(const Args& args, Terminal& terminal) {
     const auto answer = ask_until_known(args);
     admin::Assessment found{.verdict = std::string(admin::kVerdictUnknown)};
     if (answer) {
@@ -191,17 +191,17 @@ int run_status_check(const Args& args, Terminal& terminal) {
     return code;
 }
 
-int run_status(const Args& args, Terminal& terminal) {
+Exit run_status(const Args& args, Terminal& terminal) {
     if (args.is_on("check") ? args.is_on("watch") : args.is_on("quiet")) {
         const Error wrong{Code::kInvalid, args.is_on("check")
                                               ? "-check looks once: leave out -watch"
                                               : "-quiet needs -check"};
-        return report_error(terminal, wrong, kExitUsage);
+        return fail_with(kExitUsage, wrong);
     }
     if (args.is_on("check")) return run_status_check(args, terminal);
     for (;;) {
         auto answer = ask(args, admin::get_status);
-        if (!answer && !args.is_on("watch")) return report_failure(terminal, answer.error());
+        if (!answer && !args.is_on("watch")) return std::unexpected(answer.error());
         if (args.is_on("watch")) unguarded(terminal.out) << "\x1b[H\x1b[2J";
         if (!answer) {
             terminal.out << fmt::format("hamster: {}\n", answer.error().context);

@@ -12,12 +12,9 @@ namespace hamster::cli {
 
 namespace {
 
-int run_token(const Args& args, Terminal& terminal) {
+Exit run_token(const Args& args, Terminal& terminal) {
     auto ttl = bench::parse_duration(args.at("ttl"));
-    if (!ttl) {
-        terminal.err << fmt::format("hamster: -ttl: {}\n", ttl.error().context);
-        return kExitUsage;
-    }
+    if (!ttl) return fail_usage("-ttl: " + ttl.error().context);
     return ask_and_show(args, terminal, admin::create_join_token,
                         {.ttl_ms = static_cast<std::uint64_t>(ttl->count() / 1000)},
                         [](const admin::JoinToken& answer) { return answer.token; });

@@ -124,13 +124,14 @@ void print_look(const Args& args, Terminal& terminal, const TopLook& look) {
 }
 
 // Ends when nobody reads any more.
-int print_frames(const Args& args, Terminal& terminal, const TopOptions& options, TopLook look) {
+Exit print_frames(const Args& args, Terminal& terminal, const TopOptions& options, TopLook look) {
     for (std::uint64_t printed = 0; printed != options.frames && terminal.out; ++printed) {
         std::this_thread::sleep_for(options.interval);
         look = look_again(args, std::move(look));
         print_look(args, terminal, look);
     }
-    return look.failure ? report_failure(terminal, *look.failure) : kExitOk;
+    if (look.failure) return std::unexpected(*look.failure);
+    return kExitOk;
 }
 
 // Another thread asks the node, so that keys and signals work while it hangs.
@@ -163,18 +164,17 @@ int fill_screen(const Args& args, Terminal& terminal, const TopOptions& options,
     return kExitOk;
 }
 
-int run_top(const Args& args, Terminal& terminal) {
-    const auto options = top_options(args);
-    if (!options) return report_error(terminal, options.error(), kExitUsage);
+Exit run_top(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto options, or_exit(kExitUsage, top_options(args)));
     TopLook first = look_again(args, {});
     if (const auto& failure = first.failure) {
         if (args.is_on("json")) print_look(args, terminal, first);
-        return report_failure(terminal, *failure);
+        return std::unexpected(*failure);
     }
-    if (args.is_on("json") || options->frames || !Screen::is_possible(terminal)) {
-        return print_frames(args, terminal, *options, std::move(first));
+    if (args.is_on("json") || options.frames || !Screen::is_possible(terminal)) {
+        return print_frames(args, terminal, options, std::move(first));
     }
-    return fill_screen(args, terminal, *options, std::move(first));
+    return fill_screen(args, terminal, options, std::move(first));
 }
 
 constexpr Flag kTopFlags[] = {kLocalNode,

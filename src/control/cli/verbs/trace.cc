@@ -124,19 +124,17 @@ class TracePrinter {
     std::size_t missing_ = 0;
 };
 
-int run_trace(const Args& args, Terminal& terminal) {
-    auto request = trace_request_in(args);
-    if (!request) return report_error(terminal, request.error(), kExitUsage);
-    const auto limit = trace_limit_in(args);
-    if (!limit) return report_error(terminal, limit.error(), kExitUsage);
-    TracePrinter printer(&terminal, args.is_on("json"), *limit);
+Exit run_trace(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(auto request, or_exit(kExitUsage, trace_request_in(args)));
+    TRY_ASSIGN(const auto limit, or_exit(kExitUsage, trace_limit_in(args)));
+    TracePrinter printer(&terminal, args.is_on("json"), limit);
     while (true) {
-        const auto news = ask(args, admin::trace_requests, *request);
+        const auto news = ask(args, admin::trace_requests, request);
         if (news) {
             printer.print(*news);
-            request->cursor = news->cursor;
-        } else if (request->cursor.empty() || news.error().code == Code::kDenied) {
-            return report_failure(terminal, news.error());
+            request.cursor = news->cursor;
+        } else if (request.cursor.empty() || news.error().code == Code::kDenied) {
+            return std::unexpected(news.error());
         } else {
             printer.tell_who_is_watched({}, {"No answer, trying again: " + news.error().context});
         }

@@ -60,37 +60,33 @@ Result<admin::UsagePage> gather_usage(
     return first;
 }
 
-int run_usage(const Args& args, Terminal& terminal) {
+Exit run_usage(const Args& args, Terminal& terminal) {
     if (args.was_given("bucket") && args.was_given("user")) {
-        return report_error(terminal, {Code::kInvalid, "say -bucket or -user, not both"},
-                            kExitUsage);
+        return fail_usage("say -bucket or -user, not both");
     }
     Gathered<admin::UsageRow> buckets;
     Gathered<admin::UsageRow> owners;
-    const auto first = gather_usage(args, admin::list_bucket_usage, &buckets);
-    if (!first) return report_failure(terminal, first.error());
+    TRY_ASSIGN(const auto first, gather_usage(args, admin::list_bucket_usage, &buckets));
     if (!args.was_given("bucket")) {
-        const auto listed = gather_usage(args, admin::list_owner_usage, &owners);
-        if (!listed) return report_failure(terminal, listed.error());
+        TRY(gather_usage(args, admin::list_owner_usage, &owners));
     }
     boost::json::object all{
-        {"state", first->state}, {"buckets", buckets.as_json()}, {"owners", owners.as_json()}};
-    std::string text = usage_text(first->state, buckets.typed(), owners.typed());
-    if (const auto& compressed = first->compressed) {
+        {"state", first.state}, {"buckets", buckets.as_json()}, {"owners", owners.as_json()}};
+    std::string text = usage_text(first.state, buckets.typed(), owners.typed());
+    if (const auto& compressed = first.compressed) {
         all["compressed"] = admin::to_json(*compressed);
         if (compressed->bodies > 0) text += "\n\n" + saving_text(*compressed);
     }
     return show(args, terminal, all, text);
 }
 
-int run_quota_list(const Args& args, Terminal& terminal) {
+Exit run_quota_list(const Args& args, Terminal& terminal) {
     Gathered<admin::QuotaInfo> quotas;
     admin::QuotaPageRequest request;
     do {
-        const auto page = ask(args, admin::list_quotas, request);
-        if (!page) return report_failure(terminal, page.error());
-        quotas.add(page->quotas, page->list_as_sent("quotas"));
-        request.after = page->next;
+        TRY_ASSIGN(const auto page, ask(args, admin::list_quotas, request));
+        quotas.add(page.quotas, page.list_as_sent("quotas"));
+        request.after = page.next;
     } while (request.after);
     quotas.sort_by([](const admin::QuotaInfo& quota) { return std::tie(quota.of, quota.name); });
     return show(args, terminal, boost::json::object{{"quotas", quotas.as_json()}},
@@ -137,26 +133,25 @@ Result<admin::QuotaChange> quota_change(const Args& args, const char* of) {
     return change;
 }
 
-int set_quota_of(const char* of, const Args& args, Terminal& terminal) {
-    const auto change = quota_change(args, of);
-    if (!change) return report_error(terminal, change.error(), kExitUsage);
-    return ask_and_show(args, terminal, admin::set_quota, *change, quota_text);
+Exit set_quota_of(const char* of, const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto change, or_exit(kExitUsage, quota_change(args, of)));
+    return ask_and_show(args, terminal, admin::set_quota, change, quota_text);
 }
 
-int clear_quota_of(const char* of, const Args& args, Terminal& terminal) {
+Exit clear_quota_of(const char* of, const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::clear_quota, {of, args.operands()[0]}, quota_text);
 }
 
-int run_quota_set_bucket(const Args& args, Terminal& terminal) {
+Exit run_quota_set_bucket(const Args& args, Terminal& terminal) {
     return set_quota_of("bucket", args, terminal);
 }
-int run_quota_set_user(const Args& args, Terminal& terminal) {
+Exit run_quota_set_user(const Args& args, Terminal& terminal) {
     return set_quota_of("user", args, terminal);
 }
-int run_quota_clear_bucket(const Args& args, Terminal& terminal) {
+Exit run_quota_clear_bucket(const Args& args, Terminal& terminal) {
     return clear_quota_of("bucket", args, terminal);
 }
-int run_quota_clear_user(const Args& args, Terminal& terminal) {
+Exit run_quota_clear_user(const Args& args, Terminal& terminal) {
     return clear_quota_of("user", args, terminal);
 }
 

@@ -111,23 +111,21 @@ bool has_chosen_pair(const Args& args) {
 }
 
 template <class Request>
-int create_with_pair(const Args& args, Terminal& terminal,
-                     admin::Handler<admin::UsersCall, Request, admin::ChosenKey> create,
-                     Request request) {
+Exit create_with_pair(const Args& args, Terminal& terminal,
+                      admin::Handler<admin::UsersCall, Request, admin::ChosenKey> create,
+                      Request request) {
     if (!args.was_given("access-key") || !args.was_given("secret-key-file")) {
-        return report_error(terminal,
-                            {Code::kInvalid, "-access-key and -secret-key-file belong together"},
-                            kExitUsage);
+        return fail_usage("-access-key and -secret-key-file belong together");
     }
-    auto secret = read_chosen_secret(args.at("secret-key-file"), terminal);
-    if (!secret) return report_error(terminal, secret.error());
+    TRY_ASSIGN(auto secret,
+               or_exit(kExitFailed, read_chosen_secret(args.at("secret-key-file"), terminal)));
     request.name = args.operands()[0];
     request.access_key_id = args.at("access-key");
-    request.secret_access_key = std::move(*secret);
+    request.secret_access_key = std::move(secret);
     return ask_and_show(args, terminal, create, std::move(request), chosen_text);
 }
 
-int run_user_create(const Args& args, Terminal& terminal) {
+Exit run_user_create(const Args& args, Terminal& terminal) {
     if (has_chosen_pair(args)) {
         return create_with_pair(args, terminal, admin::create_user_with_pair,
                                 admin::UserWithPair{});
@@ -136,11 +134,11 @@ int run_user_create(const Args& args, Terminal& terminal) {
                         pair_text);
 }
 
-int run_user_list(const Args& args, Terminal& terminal) {
+Exit run_user_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_users, {}, users_text);
 }
 
-int run_user_disable(const Args& args, Terminal& terminal) {
+Exit run_user_disable(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::disable_user, {.name = args.operands()[0]},
                         ended_user_text);
 }
@@ -158,29 +156,27 @@ std::string enabled_text(const admin::EnabledUser& answer) {
            "hamster key delete OLD_ID";
 }
 
-int run_user_enable(const Args& args, Terminal& terminal) {
+Exit run_user_enable(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::enable_user, {.name = args.operands()[0]},
                         enabled_text);
 }
 
-int run_user_delete(const Args& args, Terminal& terminal) {
+Exit run_user_delete(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::delete_user, {.name = args.operands()[0]},
                         ended_user_text);
 }
 
-int run_key_create(const Args& args, Terminal& terminal) {
+Exit run_key_create(const Args& args, Terminal& terminal) {
     admin::KeyRequest wanted{.name = args.operands()[0], .expires = args.value("expires")};
     if (args.was_given("name")) {
         wanted.key_name = args.at("name");
         // A node of an older release would drop the name. It lacks this route.
         const auto known = ask(args, admin::list_user_keys, {.user = wanted.name});
-        if (!known && known.error().code != Code::kDenied)
-            return report_failure(terminal, known.error());
+        if (!known && known.error().code != Code::kDenied) return std::unexpected(known.error());
     }
     if (args.was_given("policy")) {
-        const auto policy = read_policy(args.at("policy"), terminal);
-        if (!policy) return report_failure(terminal, policy.error());
-        wanted.policy = *policy;
+        TRY_ASSIGN(const auto policy, read_policy(args.at("policy"), terminal));
+        wanted.policy = policy;
     }
     if (has_chosen_pair(args)) {
         return create_with_pair(
@@ -194,7 +190,7 @@ int run_key_create(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, create, wanted, pair_text);
 }
 
-int run_key_list(const Args& args, Terminal& terminal) {
+Exit run_key_list(const Args& args, Terminal& terminal) {
     const admin::UserKeysRequest request{.user = args.value("user"),
                                          .made_by = args.value("made-by")};
     return ask_and_show(
@@ -204,13 +200,13 @@ int run_key_list(const Args& args, Terminal& terminal) {
         });
 }
 
-int run_key_rename(const Args& args, Terminal& terminal) {
+Exit run_key_rename(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::rename_key,
                         {.access_key_id = args.operands()[0], .key_name = args.operands()[1]},
                         done_text);
 }
 
-int run_key_delete(const Args& args, Terminal& terminal) {
+Exit run_key_delete(const Args& args, Terminal& terminal) {
     const std::string& id = args.operands()[0];
     const auto revoke = args.is_on("with-made") ? admin::revoke_key_with_made : admin::revoke_key;
     return ask_and_show(

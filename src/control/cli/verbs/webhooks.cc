@@ -128,28 +128,24 @@ std::string saved_webhook_text(const Args& args, const admin::SavedWebhook& save
                saved.arn);
 }
 
-int run_webhook_save(const Args& args, Terminal& terminal, const MaybeText& url, bool is_new) {
-    const auto checked = check_webhook_flags(args, url);
-    if (!checked) return report_error(terminal, checked.error(), kExitUsage);
-    auto request = webhook_request(args, terminal, url);
-    if (!request) return report_error(terminal, request.error());
-    const bool changes_any = request->url || request->dialect || request->token || request->ca ||
-                             request->signing_secret || request->make_signing_secret;
+Exit run_webhook_save(const Args& args, Terminal& terminal, const MaybeText& url, bool is_new) {
+    TRY(or_exit(kExitUsage, check_webhook_flags(args, url)));
+    TRY_ASSIGN(auto request, or_exit(kExitFailed, webhook_request(args, terminal, url)));
+    const bool changes_any = request.url || request.dialect || request.token || request.ca ||
+                             request.signing_secret || request.make_signing_secret;
     if (!changes_any) {
-        return report_error(terminal,
-                            {Code::kInvalid, "say what to change: see `hamster help webhook set`"},
-                            kExitUsage);
+        return fail_usage("say what to change: see `hamster help webhook set`");
     }
     return ask_and_show(
-        args, terminal, is_new ? admin::add_webhook : admin::change_webhook, std::move(*request),
+        args, terminal, is_new ? admin::add_webhook : admin::change_webhook, std::move(request),
         [&](const admin::SavedWebhook& saved) { return saved_webhook_text(args, saved, is_new); });
 }
 
-int run_webhook_add(const Args& args, Terminal& terminal) {
+Exit run_webhook_add(const Args& args, Terminal& terminal) {
     return run_webhook_save(args, terminal, args.operands()[1], true);
 }
 
-int run_webhook_set(const Args& args, Terminal& terminal) {
+Exit run_webhook_set(const Args& args, Terminal& terminal) {
     return run_webhook_save(args, terminal, args.value("url"), false);
 }
 
@@ -174,7 +170,7 @@ std::string webhooks_text(const admin::WebhookList& list) {
     return text.empty() ? "There are no webhooks. `hamster webhook add NAME URL` makes one." : text;
 }
 
-int run_webhook_list(const Args& args, Terminal& terminal) {
+Exit run_webhook_list(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::list_webhooks, {}, webhooks_text);
 }
 
@@ -189,23 +185,20 @@ std::string webhook_test_text(const admin::WebhookTest& test) {
     return text;
 }
 
-int run_webhook_test(const Args& args, Terminal& terminal) {
-    const auto test = ask(args, admin::test_webhook, {.name = args.operands()[0]});
-    if (!test) return report_failure(terminal, test.error());
-    show(args, terminal, test->as_sent, webhook_test_text(*test));
-    return test->ok ? kExitOk : kExitFailed;
+Exit run_webhook_test(const Args& args, Terminal& terminal) {
+    TRY_ASSIGN(const auto test, ask(args, admin::test_webhook, {.name = args.operands()[0]}));
+    show(args, terminal, test.as_sent, webhook_test_text(test));
+    return test.ok ? kExitOk : kExitFailed;
 }
 
-int run_webhook_skip(const Args& args, Terminal& terminal) {
+Exit run_webhook_skip(const Args& args, Terminal& terminal) {
     const admin::SkipRequest request{.name = args.operands()[0],
                                      .event = base::parse_u64(args.value("event").value_or("")),
                                      .all = args.is_on("all")};
     if (request.all ? args.was_given("event") : !request.event) {
-        return report_error(terminal,
-                            {Code::kInvalid,
-                             "give either -all, or -event with the number that `hamster webhook "
-                             "list` shows"},
-                            kExitUsage);
+        return fail_usage(
+            "give either -all, or -event with the number that `hamster webhook "
+            "list` shows");
     }
     return ask_and_show(
         args, terminal, admin::skip_webhook_events, request, [](const admin::SkippedEvents& done) {
@@ -214,7 +207,7 @@ int run_webhook_skip(const Args& args, Terminal& terminal) {
         });
 }
 
-int run_webhook_remove(const Args& args, Terminal& terminal) {
+Exit run_webhook_remove(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, admin::remove_webhook,
                         {.name = args.operands()[0], .force = args.is_on("force")}, done_text);
 }
