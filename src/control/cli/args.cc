@@ -209,6 +209,21 @@ Result<void> Args::check_required() const {
     return {};
 }
 
+Result<void> Args::check_combinations() const {
+    const auto is_given = [this](std::string_view name) {
+        HAMSTER_ASSERT(find_flag(*verb_, name) != nullptr, name);
+        return was_given(name);
+    };
+    for (const Flag& flag : verb_->flags) {
+        const bool has_conflict = std::ranges::any_of(split_words(flag.excludes), is_given);
+        const bool lacks_other = !flag.needs.empty() && !is_given(flag.needs);
+        if (was_given(flag.name) && (has_conflict || lacks_other)) {
+            return fail(Code::kInvalid, std::string(flag.refusal));
+        }
+    }
+    return {};
+}
+
 Result<Match> find_verb(std::span<const Verb> verbs, std::span<const std::string> words) {
     HAMSTER_ASSERT(!words.empty());
     if (const auto old = find_old_verb(verbs, words)) return *old;

@@ -31,10 +31,34 @@ struct Flag {
     bool repeats = false;            // may be given several times; commas then join its values
     std::string_view choices = {};   // known values, which match in any case
     std::string_view heading = {};   // in the help, above this flag and those after it
+    std::string_view field = {};     // see sets()
+    std::string_view excludes = {};  // see excluding()
+    std::string_view needs = {};     // see needing()
+    std::string_view refusal = {};   // the error if `excludes` or `needs` is violated
 };
 
 constexpr Flag with_choices(std::string_view choices, Flag flag) {
     flag.choices = choices;
+    return flag;
+}
+
+// The value of the flag goes unchanged into this field of the request (plain_verb.h).
+constexpr Flag sets(std::string_view field, Flag flag) {
+    flag.field = field;
+    return flag;
+}
+
+// The flag is refused together with any of `others`, which are names separated by spaces.
+constexpr Flag excluding(std::string_view others, std::string_view refusal, Flag flag) {
+    flag.excludes = others;
+    flag.refusal = refusal;
+    return flag;
+}
+
+// The flag is refused without the flag `other`.
+constexpr Flag needing(std::string_view other, std::string_view refusal, Flag flag) {
+    flag.needs = other;
+    flag.refusal = refusal;
     return flag;
 }
 
@@ -53,6 +77,16 @@ struct Endpoint;
 class Sources;
 using Run = Exit (*)(const Args& args, Terminal& terminal);
 
+// What a subcommand does: a function of its own, or plain() of plain_verb.h.
+struct Action {
+    constexpr Action(Run its_run, std::string_view its_operand_fields = {})
+        : run(its_run), operand_fields(its_operand_fields) {}
+
+    Run run;
+    // The field of the request that each operand goes into, separated by spaces.
+    std::string_view operand_fields;
+};
+
 // Which settings a subcommand takes from environment variables and the configuration file
 // (config/configure.h).
 enum class Role : std::uint8_t {
@@ -67,7 +101,7 @@ struct Verb {
     std::string_view operands;  // "NAME", space separated. "DIR...": or more. "[NAME]": or none
     std::string_view summary;   // one line
     std::span<const Flag> flags;
-    Run run;
+    Action action;
     std::string_view long_help = {};  // the long help, shown below the flags
     Role role = Role::kPlain;
     std::span<const Alias> aliases = {};  // verbs() adds them
@@ -94,6 +128,9 @@ class Args {
     Result<void> take(const Flag& flag, std::string value, std::string source);
     // kInvalid: a required flag is missing.
     [[nodiscard]] Result<void> check_required() const;
+    // kInvalid: a flag is given with one that it excludes, or without the one that it needs.
+    [[nodiscard]] Result<void> check_combinations() const;
+    [[nodiscard]] const Verb& verb() const { return *verb_; }
 
     // The environment variables and the configuration file. May be null only for Role::kPlain.
     std::shared_ptr<const Sources> sources;

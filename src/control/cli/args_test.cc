@@ -29,6 +29,21 @@ std::string unknown_verb(std::vector<std::string> words) {
     return match ? "accepted" : match.error().context;
 }
 
+TEST(Args, AFlagIsRefusedWithOneThatItExcludesOrWithoutOneThatItNeeds) {
+    static constexpr Flag kFlags[] = {excluding("b c", "a is alone", {"a", "", "", ""}),
+                                      needing("c", "b needs c", {"b", "", "", ""}),
+                                      {"c", "N", "", "1"}};
+    const Verb verb{"try", "", "", kFlags, nullptr};
+    const auto verdict = [&verb](std::vector<std::string> words) -> std::string {
+        const auto checked = parse_words(verb, std::move(words))->check_combinations();
+        return checked ? "accepted" : checked.error().context;
+    };
+    EXPECT_EQ(verdict({"-a"}), "accepted");
+    EXPECT_EQ(verdict({"-b", "-c=2"}), "accepted");
+    EXPECT_EQ(verdict({"-a", "-c=2"}), "a is alone");
+    EXPECT_EQ(verdict({"-b"}), "b needs c");
+}
+
 TEST(Args, EveryWayToWriteAFlagMeansTheSame) {
     for (const std::vector<std::string>& words : std::vector<std::vector<std::string>>{
              {"-data-dir", "d"}, {"-data-dir=d"}, {"--data-dir", "d"}, {"--data-dir=d"}}) {

@@ -73,7 +73,8 @@ Result<Reply<Answer>> ask(const Args& args, admin::Handler<Parts, Request, Answe
 int show(const Args& args, Terminal& terminal, const boost::json::value& json,
          std::string_view text);
 
-// Implements a subcommand that is a single request. `text_of` formats the response for people.
+// Ends a subcommand with a single request. `text_of` formats the response for people. If operands
+// and flags go into the request unchanged, plain() of plain_verb.h needs less code.
 template <class Parts, class Request, class Answer, class TextOf>
 Exit ask_and_show(const Args& args, Terminal& terminal,
                   admin::Handler<Parts, Request, Answer> handler,
@@ -82,7 +83,7 @@ Exit ask_and_show(const Args& args, Terminal& terminal,
     return show(args, terminal, reply.as_sent, text_of(reply));
 }
 
-// For ask_and_show().
+// For ask_and_show() and plain().
 inline std::string done_text(const admin::Nothing& /*answer*/) { return "Done."; }
 
 }  // namespace hamster::cli

@@ -108,7 +108,9 @@ Result<Terminal> complete(const Verb& verb, Args& args, const Terminal& terminal
 }
 
 int run_and_report(const Verb& verb, const Args& args, Terminal& terminal) {
-    return report_exit(terminal, verb.run(args, terminal));
+    const auto fitting = args.check_combinations();
+    if (!fitting) return report_error(terminal, fitting.error(), kExitUsage);
+    return report_exit(terminal, verb.action.run(args, terminal));
 }
 
 int run_remotely(const Verb& verb, const Args& args, const Terminal& terminal) {

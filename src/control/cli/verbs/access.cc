@@ -12,6 +12,7 @@
 #include "access/admin_actions.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/plain_verb.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -88,10 +89,6 @@ std::vector<std::string> between_commas(const std::string& text) {
     return out;
 }
 
-Exit run_policy_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_policies, {}, policies_text);
-}
-
 Exit run_policy_show(const Args& args, Terminal& terminal) {
     TRY_ASSIGN(const auto answer, ask(args, admin::list_policies));
     for (std::size_t i = 0; i < answer.policies.size(); ++i) {
@@ -108,25 +105,8 @@ Exit run_policy_create(const Args& args, Terminal& terminal) {
                         {.name = args.operands()[0], .document = text}, noted_text);
 }
 
-Exit run_policy_delete(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::delete_policy, {.name = args.operands()[0]},
-                        noted_text);
-}
-
-Exit run_policy_attach(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::attach_policy,
-                        {.name = args.operands()[1], .user = args.operands()[0]}, noted_text);
-}
-
-Exit run_policy_detach(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::detach_policy,
-                        {.name = args.operands()[1], .user = args.operands()[0]}, noted_text);
-}
-
 Exit run_policy_test(const Args& args, Terminal& terminal) {
-    admin::PolicyTestRequest wanted{.user = args.at("user"),
-                                    .action = args.at("action"),
-                                    .resource = args.value("resource").value_or("")};
+    auto wanted = bound_request<admin::PolicyTestRequest>(args);
     if (!args.value("resource") && !access::is_admin_action(wanted.action)) {
         return fail_usage("-resource is required, except for admin: actions");
     }
@@ -141,44 +121,6 @@ Exit run_policy_test(const Args& args, Terminal& terminal) {
     show(args, terminal, answer.as_sent,
          fmt::format("{}: {}", answer.allowed ? "allowed" : "denied", answer.why));
     return answer.allowed ? kExitOk : kExitFailed;
-}
-
-Exit run_group_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_groups, {}, groups_text);
-}
-
-Exit run_group_create(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::create_group, {.name = args.operands()[0]},
-                        noted_text);
-}
-
-Exit run_group_delete(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::delete_group, {.name = args.operands()[0]},
-                        noted_text);
-}
-
-Exit run_group_add(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::add_to_group,
-                        {.name = args.operands()[0], .user = args.operands()[1]}, noted_text);
-}
-
-Exit run_group_remove(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::remove_from_group,
-                        {.name = args.operands()[0], .user = args.operands()[1]}, noted_text);
-}
-
-Exit run_group_attach(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::attach_policy,
-                        {.name = args.operands()[1], .group = args.operands()[0]}, noted_text);
-}
-
-Exit run_group_detach(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::detach_policy,
-                        {.name = args.operands()[1], .group = args.operands()[0]}, noted_text);
-}
-
-Exit run_oidc_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_providers, {}, providers_text);
 }
 
 Result<admin::SignOnChange> sign_on_change(const Args& args) {
@@ -240,16 +182,13 @@ Exit run_oidc_add(const Args& args, Terminal& terminal) {
     return show(args, terminal, answer.as_sent, noted_text(answer));
 }
 
-Exit run_oidc_remove(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::delete_provider, {.name = args.operands()[0]},
-                        noted_text);
-}
-
 constexpr Flag kPolicyTestFlags[] = {
     kLocalNode,
-    {"user", "NAME", "who asks; root and anonymous are possible, too", "", true},
-    {"action", "ACTION", "what AWS calls it, as s3:GetObject; or an admin: action", "", true},
-    {"resource", "BUCKET/KEY", "a bucket, or an object in it; an admin action needs none", ""},
+    sets("user", {"user", "NAME", "who asks; root and anonymous are possible, too", "", true}),
+    sets("action",
+         {"action", "ACTION", "what AWS calls it, as s3:GetObject; or an admin: action", "", true}),
+    sets("resource", {"resource", "BUCKET/KEY",
+                      "a bucket, or an object in it; an admin action needs none", ""}),
     {"context", "KEY=VALUE,...", "what conditions see, as aws:SourceIp=10.0.0.7", ""},
     kJson};
 constexpr std::string_view kPolicyTestLongHelp =
@@ -287,29 +226,38 @@ constexpr std::string_view kOidcLongHelp =
 
 constexpr Verb kAccessVerbs[] = {
     {"policy list", "", "List the policies for users, and who has them", kClientFlags,
-     run_policy_list, kPolicyLongHelp},
+     plain<admin::list_policies, policies_text>(), kPolicyLongHelp},
     {"policy show", "NAME", "Print a policy", kClientFlags, run_policy_show},
     {"policy create", "NAME FILE", "Make or replace a policy: AWS's JSON", kClientFlags,
      run_policy_create, kPolicyLongHelp},
-    {"policy delete", "NAME", "Delete a policy that nobody has", kClientFlags, run_policy_delete},
+    {"policy delete", "NAME", "Delete a policy that nobody has", kClientFlags,
+     plain<admin::delete_policy, noted_text>("name")},
     {"policy attach", "USER POLICY", "Let a user do what a policy allows, and no more",
-     kClientFlags, run_policy_attach, kPolicyLongHelp},
-    {"policy detach", "USER POLICY", "Take a policy from a user", kClientFlags, run_policy_detach},
+     kClientFlags, plain<admin::attach_policy, noted_text>("user name"), kPolicyLongHelp},
+    {"policy detach", "USER POLICY", "Take a policy from a user", kClientFlags,
+     plain<admin::detach_policy, noted_text>("user name")},
     {"policy test", "", "Say whether a user may do something, and why", kPolicyTestFlags,
      run_policy_test, kPolicyTestLongHelp},
-    {"group list", "", "List the groups, their users and policies", kClientFlags, run_group_list},
-    {"group create", "NAME", "Make a group of users", kClientFlags, run_group_create},
-    {"group delete", "NAME", "Delete a group that has no users", kClientFlags, run_group_delete},
-    {"group add", "NAME USER", "Put a user into a group", kClientFlags, run_group_add,
-     kPolicyLongHelp},
-    {"group remove", "NAME USER", "Take a user out of a group", kClientFlags, run_group_remove},
+    {"group list", "", "List the groups, their users and policies", kClientFlags,
+     plain<admin::list_groups, groups_text>()},
+    {"group create", "NAME", "Make a group of users", kClientFlags,
+     plain<admin::create_group, noted_text>("name")},
+    {"group delete", "NAME", "Delete a group that has no users", kClientFlags,
+     plain<admin::delete_group, noted_text>("name")},
+    {"group add", "NAME USER", "Put a user into a group", kClientFlags,
+     plain<admin::add_to_group, noted_text>("name user"), kPolicyLongHelp},
+    {"group remove", "NAME USER", "Take a user out of a group", kClientFlags,
+     plain<admin::remove_from_group, noted_text>("name user")},
     {"group attach", "NAME POLICY", "Give a policy to all users of a group", kClientFlags,
-     run_group_attach},
-    {"group detach", "NAME POLICY", "Take a policy from a group", kClientFlags, run_group_detach},
-    {"oidc list", "", "List the OpenID providers", kClientFlags, run_oidc_list},
+     plain<admin::attach_policy, noted_text>("group name")},
+    {"group detach", "NAME POLICY", "Take a policy from a group", kClientFlags,
+     plain<admin::detach_policy, noted_text>("group name")},
+    {"oidc list", "", "List the OpenID providers", kClientFlags,
+     plain<admin::list_providers, providers_text>()},
     {"oidc add", "URL", "Accept the tokens of an OpenID provider", kOidcFlags, run_oidc_add,
      kOidcLongHelp},
-    {"oidc remove", "URL", "Accept its tokens no longer", kClientFlags, run_oidc_remove},
+    {"oidc remove", "URL", "Accept its tokens no longer", kClientFlags,
+     plain<admin::delete_provider, noted_text>("name")},
 };
 
 }  // namespace

@@ -20,6 +20,7 @@
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/pipe.h"
+#include "cli/plain_verb.h"
 #include "cli/progress.h"
 #include "cli/text/record_text.h"
 #include "cli/text/shown_text.h"
@@ -53,9 +54,6 @@ Result<std::vector<std::string>> audit_kinds_in(std::string_view text) {
 // Its `limit` is that of the whole search.
 Result<admin::AuditRequest> audit_request_in(const Args& args) {
     const auto text = [&args](std::string_view flag) { return args.value(flag).value_or(""); };
-    if (args.is_on("json") && args.is_on("csv")) {
-        return fail(Code::kInvalid, "-json and -csv do not go together");
-    }
     if (text("bucket").contains('/')) {
         return fail(Code::kInvalid,
                     "-bucket takes only the name. For an object: -bucket B -key KEY");
@@ -69,19 +67,10 @@ Result<admin::AuditRequest> audit_request_in(const Args& args) {
     const bool is_text = !args.is_on("json") && !args.is_on("csv");
     const std::string limit =
         args.value("limit").value_or(is_text ? std::to_string(kAuditRecordsAsText) : "all");
-    admin::AuditRequest request{.user = text("user"),
-                                .access_key = text("access-key"),
-                                .bucket = text("bucket"),
-                                .key = text("key"),
-                                .prefix = text("prefix"),
-                                .version_id = text("version-id"),
-                                .subject = text("subject"),
-                                .cause = base::lower_case(text("cause")),
-                                .operation = text("operation"),
-                                .since = text("since"),
-                                .until = text("until"),
-                                .limit = limit == "all" ? std::numeric_limits<std::uint64_t>::max()
-                                                        : base::parse_u64(limit).value_or(0)};
+    auto request = bound_request<admin::AuditRequest>(args);
+    request.cause = base::lower_case(text("cause"));
+    request.limit = limit == "all" ? std::numeric_limits<std::uint64_t>::max()
+                                   : base::parse_u64(limit).value_or(0);
     if (request.limit == 0)
         return fail(Code::kInvalid, "-limit takes a number from 1 on, or `all`");
     TRY_ASSIGN(request.kinds, audit_kinds_in(base::lower_case(text("kind"))));
@@ -192,25 +181,30 @@ Exit run_audit(const Args& args, Terminal& terminal) {
 
 constexpr Flag kAuditFlags[] = {
     kLocalNode,
-    {"user", "NAME", "what this user or role did, also one that is deleted", ""},
-    {"access-key", "ID", "what was done with this access key", ""},
-    {"bucket", "BUCKET", "changes of this bucket and its objects", ""},
-    {"key", "KEY", "changes of the object with exactly this key", ""},
-    {"prefix", "PREFIX", "changes of objects whose keys begin so", ""},
-    with_choices("null", {"version-id", "ID", "changes of this version", ""}),
+    sets("user", {"user", "NAME", "what this user or role did, also one that is deleted", ""}),
+    sets("access_key", {"access-key", "ID", "what was done with this access key", ""}),
+    sets("bucket", {"bucket", "BUCKET", "changes of this bucket and its objects", ""}),
+    sets("key", {"key", "KEY", "changes of the object with exactly this key", ""}),
+    sets("prefix", {"prefix", "PREFIX", "changes of objects whose keys begin so", ""}),
+    sets("version_id", with_choices("null", {"version-id", "ID", "changes of this version", ""})),
     {"kind", "KINDS", "kinds of changes or groups of them, with commas: see below", ""},
-    {"subject", "NAME", "changes of this user, policy, group, access key, setting or node", ""},
+    sets("subject", {"subject", "NAME",
+                     "changes of this user, policy, group, access key, setting or node", ""}),
     {"cause", "CAUSE", "request, lifecycle, restore, export, import, replication or cluster", ""},
-    {"operation", "NAME", "as its API names it, such as DeleteObjects", ""},
-    with_choices("now today yesterday",
-                 {"since", "TIME",
-                  "2026-11-22, \"2026-11-22 14:30\", yesterday, or how long ago: 2h, 7d", ""}),
-    with_choices("now today yesterday",
-                 {"until", "TIME", "the same. A day without a time counts as a whole", ""}),
+    sets("operation", {"operation", "NAME", "as its API names it, such as DeleteObjects", ""}),
+    sets(
+        "since",
+        with_choices("now today yesterday",
+                     {"since", "TIME",
+                      "2026-11-22, \"2026-11-22 14:30\", yesterday, or how long ago: 2h, 7d", ""})),
+    sets("until",
+         with_choices("now today yesterday",
+                      {"until", "TIME", "the same. A day without a time counts as a whole", ""})),
     with_choices(
         "all",
         {"limit", "N", "so many records, or `all`. Else 100 as text, and all as JSON or CSV", ""}),
-    {"csv", "", "print CSV, for a spreadsheet", ""},
+    excluding("json", "-json and -csv do not go together",
+              {"csv", "", "print CSV, for a spreadsheet", ""}),
     kJson};
 
 constexpr std::string_view kAuditLongHelp =

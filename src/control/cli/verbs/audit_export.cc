@@ -13,6 +13,7 @@
 #include "cli/chosen_secret.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/plain_verb.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
 
@@ -77,15 +78,9 @@ Result<admin::AuditExportRequest> export_request(const Args& args, Terminal& ter
         return fail(Code::kInvalid, "name only BUCKET or BUCKET/PREFIX, and the store with -url");
     }
     const std::size_t slash = std::min(place.find('/'), place.size());
-    admin::AuditExportRequest request{
-        .bucket = std::string(place.substr(0, slash)),
-        .prefix = std::string(place.substr(std::min(slash + 1, place.size()))),
-        .retain = args.value("retain").value_or(""),
-        .mode = args.value("mode").value_or(""),
-        .url = args.value("url").value_or(""),
-        .access_key_id = args.value("access-key").value_or(""),
-        .region = args.value("region").value_or(""),
-        .is_virtual_hosted = args.is_on("virtual-hosted")};
+    auto request = bound_request<admin::AuditExportRequest>(args);
+    request.bucket = place.substr(0, slash);
+    request.prefix = place.substr(std::min(slash + 1, place.size()));
     const char* const secret = terminal.env(kExportSecretVariable);
     if (const auto path = args.value("secret-key-file")) {
         TRY_ASSIGN(request.secret_access_key, read_chosen_secret(*path, terminal));
@@ -114,19 +109,22 @@ Exit run_audit_export_set(const Args& args, Terminal& terminal) {
 constexpr Flag kExportFlags[] = {kLocalNode, {"off", "", "end the export", ""}, kJson};
 constexpr Flag kExportSetFlags[] = {
     kLocalNode,
-    {"retain", "PERIOD", "lock each file so long, as 90d or 7y. Else the bucket's default counts",
-     ""},
-    with_choices(
-        "COMPLIANCE GOVERNANCE",
-        {"mode", "MODE", "with -retain: COMPLIANCE, which is the default, or GOVERNANCE", ""}),
-    {"url", "URL", "the S3 address of another store. Else the bucket is in this cluster", ""},
-    {"access-key", "ID", "with -url: the access key there", ""},
+    sets("retain", {"retain", "PERIOD",
+                    "lock each file so long, as 90d or 7y. Else the bucket's default counts", ""}),
+    sets("mode",
+         with_choices("COMPLIANCE GOVERNANCE",
+                      {"mode", "MODE",
+                       "with -retain: COMPLIANCE, which is the default, or GOVERNANCE", ""})),
+    sets("url",
+         {"url", "URL", "the S3 address of another store. Else the bucket is in this cluster", ""}),
+    sets("access_key_id", {"access-key", "ID", "with -url: the access key there", ""}),
     {"secret-key-file", "FILE",
      "with -url: its secret; `-` asks for it. Else HAMSTER_EXPORT_SECRET_KEY", ""},
-    {"region", "NAME", "with -url: the region. Else the one that the store names, or us-east-1",
-     ""},
+    sets("region", {"region", "NAME",
+                    "with -url: the region. Else the one that the store names, or us-east-1", ""}),
     {"ca", "FILE", "with -url: the CA of the store, if the system lacks it", ""},
-    {"virtual-hosted", "", "with -url: put the bucket into the host name, not into the path", ""},
+    sets("virtual_hosted", {"virtual-hosted", "",
+                            "with -url: put the bucket into the host name, not into the path", ""}),
     kJson,
 };
 

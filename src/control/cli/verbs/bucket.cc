@@ -120,9 +120,6 @@ Result<BucketOwner> find_or_make_owner(const Args& args, const std::string& name
 Exit run_bucket_create(const Args& args, Terminal& terminal) {
     admin::NewBucketRequest request{.bucket = bucket_operand(args),
                                     .object_lock = args.is_on("object-lock")};
-    if (args.is_on("versioning") && args.is_on("no-versioning")) {
-        return fail_usage("say -versioning or -no-versioning, not both");
-    }
     if (args.is_on("versioning") || args.is_on("no-versioning"))
         request.versioning = args.is_on("versioning");
     BucketOwner owner;
@@ -186,7 +183,9 @@ Exit run_bucket_delete(const Args& args, Terminal& terminal) {
 constexpr Flag kBucketCreateFlags[] = {
     kLocalNode,
     {"user", "NAME", "this user owns it; a new one is made, and its key pair is shown", ""},
-    {"versioning", "", "keep older versions; the default where a second site is paired", ""},
+    excluding(
+        "no-versioning", "say -versioning or -no-versioning, not both",
+        {"versioning", "", "keep older versions; the default where a second site is paired", ""}),
     {"no-versioning", "", "keep none; a second site then gets no copy of the bucket", ""},
     {"object-lock", "", "let versions be locked; with versioning, and for good", ""},
     kJson};

@@ -196,9 +196,6 @@ Exit run_disk_replace(const Args& args, Terminal& terminal) {
 }
 
 Exit run_disk_drain(const Args& args, Terminal& terminal) {
-    if (args.is_on("wait") && args.is_on("no-wait")) {
-        return fail_usage("give only one of -wait and -no-wait");
-    }
     auto answer = ask(args, admin::drain_disk, {owner_in(args), disk_in(args)});
     if (const auto question = answer ? answer->question : std::nullopt) {
         const std::string text = question_text({.node = answer->disk, .question = question});
@@ -230,9 +227,6 @@ Exit run_disk_undrain(const Args& args, Terminal& terminal) {
 }
 
 Exit run_disk_remove(const Args& args, Terminal& terminal) {
-    if (args.is_on("force") && !args.is_on("lost")) {
-        return fail_usage("-force goes with -lost: without it there is no question");
-    }
     auto answer = ask(args, admin::remove_disk,
                       {owner_in(args), disk_in(args), args.is_on("lost"), args.is_on("force")});
     if (answer && answer->question) {
@@ -306,7 +300,8 @@ constexpr Flag kDiskDrainFlags[] = {
     kOwnerOfDisk,
     {"force", "", "do not ask before objects get another profile, or survive less", ""},
     kNoWait,
-    {"wait", "", "wait until the disk can be removed, as it does without -no-wait", ""},
+    excluding("no-wait", "give only one of -wait and -no-wait",
+              {"wait", "", "wait until the disk can be removed, as it does without -no-wait", ""}),
     kJson};
 constexpr std::string_view kDiskDrainLongHelp =
     "The disk gives its shards to the others. Those of a dead disk are calculated anew.\n"
@@ -321,7 +316,8 @@ constexpr Flag kDiskRemoveFlags[] = {
      .help = "the disk never comes back: give up the data that only it has (asks first)",
      .default_value = "",
      .socket_only_error = true},
-    {"force", "", "with -lost: do not ask", ""},
+    needing("lost", "-force goes with -lost: without it there is no question",
+            {"force", "", "with -lost: do not ask", ""}),
     kJson};
 constexpr std::string_view kDiskRemoveLongHelp =
     "`hamster disk list` must show the disk as drained or rebuilt. Use -lost only if more disks\n"

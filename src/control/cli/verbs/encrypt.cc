@@ -44,11 +44,6 @@ Exit encrypt_existing(const Args& args, Terminal& terminal) {
 }
 
 Exit run_encrypt(const Args& args, Terminal& terminal) {
-    if (static_cast<int>(args.is_on("off")) + static_cast<int>(args.is_on("stop")) +
-            static_cast<int>(args.is_on("existing")) >
-        1) {
-        return fail_usage("give one of -existing, -stop and -off");
-    }
     if (args.is_on("existing")) return encrypt_existing(args, terminal);
     const bool is_off = args.is_on("off");
     const bool stops = args.is_on("stop");
@@ -65,10 +60,12 @@ Exit run_encrypt(const Args& args, Terminal& terminal) {
 
 constexpr Flag kEncryptFlags[] = {
     kLocalNode,
-    {"existing", "", "encrypt the objects that are there, too. You can interrupt and repeat this",
-     ""},
+    excluding("stop off", "give one of -existing, -stop and -off",
+              {"existing", "",
+               "encrypt the objects that are there, too. You can interrupt and repeat this", ""}),
     {"no-wait", "", "with -existing: start it and return at once", ""},
-    {"stop", "", "encrypt no more of the older objects", ""},
+    excluding("off", "give one of -existing, -stop and -off",
+              {"stop", "", "encrypt no more of the older objects", ""}),
     {"off", "", "encrypt new objects only if a client or a bucket asks for it", ""},
     kJson};
 constexpr std::string_view kEncryptLongHelp =

@@ -69,9 +69,6 @@ Result<HistoryReply> work_on_history(const Args& args, Terminal& terminal,
 Exit run_history(const Args& args, Terminal& terminal) {
     const bool restores = args.is_on("restore");
     const bool discards = args.is_on("discard");
-    if (restores && discards) {
-        return fail_usage("give -restore first, and -discard in a second command");
-    }
     const std::string path = args.value("path").value_or("");
     const auto waits = [&path](const admin::HistoryReport& one) {
         return !one.is_settled() && (path.empty() || one.path == path);
@@ -95,7 +92,8 @@ Exit run_history(const Args& args, Terminal& terminal) {
 
 constexpr Flag kHistoryFlags[] = {
     kDataDir,
-    {"restore", "", "bring back the versions and locks that only it has", ""},
+    excluding("discard", "give -restore first, and -discard in a second command",
+              {"restore", "", "bring back the versions and locks that only it has", ""}),
     {"discard", "", "give it up, and let its shards be removed", ""},
     {"path", "PATH", "only the history at this path, as the list shows it", ""},
     {"force", "", "do not ask", ""},

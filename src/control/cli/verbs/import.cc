@@ -22,6 +22,7 @@
 #include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/plain_verb.h"
 #include "cli/progress.h"
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
@@ -95,19 +96,12 @@ Result<admin::BeginImportRequest> import_request(const Args& args, const Termina
         const char* const value = terminal.env(name);
         return value == nullptr ? std::string() : std::string(base::trim_whitespace(value));
     };
-    admin::BeginImportRequest request{
-        .url = args.at("from"),
-        .access_key_id = variable("HAMSTER_SOURCE_ACCESS_KEY_ID"),
-        .secret_access_key = variable("HAMSTER_SOURCE_SECRET_ACCESS_KEY"),
-        .region = args.value("region").value_or(""),
-        .is_virtual_hosted = args.is_on("virtual-hosted"),
-        .buckets = import_flag_words(args, "bucket"),
-        .dry_run = args.is_on("dry-run"),
-        .session_token = variable("HAMSTER_SOURCE_SESSION_TOKEN"),
-        .accept = import_flag_words(args, "accept"),
-        .mirror = args.is_on("mirror"),
-        .unmarked = args.is_on("unmarked"),
-        .fetch_back = args.is_on("fetch-back")};
+    auto request = bound_request<admin::BeginImportRequest>(args);
+    request.access_key_id = variable("HAMSTER_SOURCE_ACCESS_KEY_ID");
+    request.secret_access_key = variable("HAMSTER_SOURCE_SECRET_ACCESS_KEY");
+    request.session_token = variable("HAMSTER_SOURCE_SESSION_TOKEN");
+    request.buckets = import_flag_words(args, "bucket");
+    request.accept = import_flag_words(args, "accept");
     if (request.access_key_id.empty() || request.secret_access_key.empty()) {
         return fail(Code::kInvalid,
                     "set HAMSTER_SOURCE_ACCESS_KEY_ID and HAMSTER_SOURCE_SECRET_ACCESS_KEY to a "
@@ -426,13 +420,11 @@ Exit run_import_status(const Args& args, Terminal& terminal) {
     return show_import(args, terminal, ended);
 }
 
-Exit run_import_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_imports, {}, [](const admin::ImportList& list) {
-        std::string text = list.imports.empty() ? "There has been no import.\n" : "";
-        for (const admin::ImportJob& job : list.imports) text += admin::import_list_line(job);
-        text.pop_back();
-        return text;
-    });
+std::string imports_text(const admin::ImportList& list) {
+    std::string text = list.imports.empty() ? "There has been no import.\n" : "";
+    for (const admin::ImportJob& job : list.imports) text += admin::import_list_line(job);
+    text.pop_back();
+    return text;
 }
 
 Exit run_import_report(const Args& args, Terminal& terminal) {
@@ -454,35 +446,35 @@ Exit run_import_set(const Args& args, Terminal& terminal) {
                         });
 }
 
-Exit run_import_wake(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::resume_lifecycle, {.bucket = args.operands()[0]},
-                        done_text);
-}
-
 constexpr Flag kImportFlags[] = {
     kLocalNode,
-    {"from", "URL", "the S3 address of the other store", ""},
+    sets("url", {"from", "URL", "the S3 address of the other store", ""}),
     {.name = "bucket",
      .value = "NAME",
      .help = "only this bucket; may be given several times. Else all",
      .default_value = "",
      .repeats = true},
     {"iam", "FILE", "users, keys and policies: the ZIP of `mc admin cluster iam export`", ""},
-    {"dry-run", "", "only show what is there, what cannot be kept, and whether it fits", ""},
-    {"mirror", "", "also remove what the other store has deleted. It shows that first", ""},
+    sets("dry_run",
+         {"dry-run", "", "only show what is there, what cannot be kept, and whether it fits", ""}),
+    sets("mirror",
+         {"mirror", "", "also remove what the other store has deleted. It shows that first", ""}),
     {"force", "", "with -mirror: do not ask", ""},
-    {"unmarked", "", "with -mirror: what releases before 0.14 imported is from this store", ""},
+    sets("unmarked", {"unmarked", "",
+                      "with -mirror: what releases before 0.14 imported is from this store", ""}),
     {.name = "accept",
      .value = "KIND",
      .help = "a difference that may stay, as the report names it; may be repeated",
      .default_value = "",
      .repeats = true},
-    {"fetch-back", "", "from a copy of the bucket: take only purged versions and lost bytes", ""},
+    sets("fetch_back", {"fetch-back", "",
+                        "from a copy of the bucket: take only purged versions and lost bytes", ""}),
     rate_flag(false),
     {"parallel", "N", "versions to copy at once. Else 16", ""},
-    {"region", "NAME", "the region of the other store. Else it is asked", ""},
+    sets("region", {"region", "NAME", "the region of the other store. Else it is asked", ""}),
     {"ca", "FILE", "the CA of the other store, if the system lacks it", ""},
-    {"virtual-hosted", "", "put the bucket into the host name, not into the path", ""},
+    sets("is_virtual_hosted",
+         {"virtual-hosted", "", "put the bucket into the host name, not into the path", ""}),
     kNoWait,
     {"stop", "", "stop the import that runs; what is copied stays", ""},
     {"report", "FILE", "write the whole report there; as JSON if the name ends in .json", ""},
@@ -511,7 +503,8 @@ constexpr Verb kImportVerbs[] = {
      run_import, kImportLongHelp},
     {"import status", "", "Show how far the import is, or how it ended", kImportStatusFlags,
      run_import_status, "The exit code is that of `hamster import`, and 0 while it is running.\n"},
-    {"import list", "", "List the last imports", kClientFlags, run_import_list},
+    {"import list", "", "List the last imports", kClientFlags,
+     plain<admin::list_imports, imports_text>()},
     {"import report", "", "Print the whole report of an import", kImportReportFlags,
      run_import_report,
      "It has the counts and digests of each bucket, and all findings. The cluster keeps the\n"
@@ -519,7 +512,7 @@ constexpr Verb kImportVerbs[] = {
     {"import set", "", "Change how many bytes per second the import reads", kImportSetFlags,
      run_import_set},
     {"import wake", "BUCKET", "Let lifecycle rules act on a bucket whose import is not complete",
-     kClientFlags, run_import_wake,
+     kClientFlags, plain<admin::resume_lifecycle, done_text>("bucket"),
      "Imported versions keep their old dates, so the rules may delete many of them at once.\n"},
 };
 

@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "cli/confirm.h"
 #include "cli/control_client.h"
+#include "cli/plain_verb.h"
 #include "cli/progress.h"
 #include "cli/reencoding.h"
 #include "cli/text/backup_text.h"
@@ -69,9 +70,6 @@ Exit wait_until_drained(const Args& args, Terminal& terminal) {
 }
 
 Exit run_drain(const Args& args, Terminal& terminal) {
-    if (args.is_on("wait") && args.is_on("no-wait")) {
-        return fail_usage("give only one of -wait and -no-wait");
-    }
     admin::DrainRequest wanted{.node = args.operands()[0], .agreed = args.is_on("force")};
     auto answer = ask(args, admin::drain_node, wanted);
     if (answer && !answer->warning.empty()) {
@@ -93,10 +91,8 @@ Exit run_drain(const Args& args, Terminal& terminal) {
                             answer->node, flags_of_node(args)));
 }
 
-Exit run_undrain(const Args& args, Terminal& terminal) {
-    return ask_and_show(
-        args, terminal, admin::undrain_node, {.node = args.operands()[0]},
-        [](const admin::Undrain& answer) { return answer.node + " stays, and takes shards."; });
+std::string undrained_text(const admin::Undrain& answer) {
+    return answer.node + " stays, and takes shards.";
 }
 
 // ---- optimize -------------------------------------------------------------------------------
@@ -186,11 +182,9 @@ Exit run_set_profile(const Args& args, Terminal& terminal) {
 
 Exit run_remove(const Args& args, Terminal& terminal) {
     const bool is_lost = args.is_on("lost");
-    const bool is_forced = args.is_on("force");
-    if (is_forced && !is_lost) {
-        return fail_usage("-force goes with -lost: without it there is no question");
-    }
-    admin::RemoveRequest wanted{.node = args.operands()[0], .lost = is_lost, .agreed = is_forced};
+
+    admin::RemoveRequest wanted{
+        .node = args.operands()[0], .lost = is_lost, .agreed = args.is_on("force")};
     auto answer = ask(args, admin::remove_node, wanted);
     if (answer && answer->lost && answer->lost->question) {
         if (!confirm(loss_text(*answer->lost), "-force", terminal)) return kExitFailed;
@@ -214,7 +208,8 @@ constexpr Flag kRemoveFlags[] = {
      .help = "the node never comes back: give up the data that only it has (asks first)",
      .default_value = "",
      .socket_only_error = true},
-    {"force", "", "with -lost: do not ask", ""},
+    needing("lost", "-force goes with -lost: without it there is no question",
+            {"force", "", "with -lost: do not ask", ""}),
     kJson};
 constexpr std::string_view kRemoveLongHelp =
     "Drain the node first, and wait until `hamster status` says that it can be removed: until then "
@@ -228,7 +223,9 @@ constexpr std::string_view kRemoveLongHelp =
 constexpr Flag kDrainFlags[] = {
     kLocalNode,
     {"force", "", "do not ask before objects are stored again in a smaller profile", ""},
-    {"wait", "", "wait until the node can be removed. You can interrupt and repeat this", ""},
+    excluding(
+        "no-wait", "give only one of -wait and -no-wait",
+        {"wait", "", "wait until the node can be removed. You can interrupt and repeat this", ""}),
     {"no-wait", "", "return at once, as it does without -wait", ""},
     kJson};
 constexpr std::string_view kDrainLongHelp =
@@ -268,7 +265,8 @@ constexpr std::string_view kSetProfileLongHelp =
 constexpr Verb kLayoutVerbs[] = {
     {"drain", "NODE", "Move all shards off a node, to remove it", kDrainFlags, run_drain,
      kDrainLongHelp},
-    {"undrain", "NODE", "Cancel a drain", kClientFlags, run_undrain, kUndrainLongHelp},
+    {"undrain", "NODE", "Cancel a drain", kClientFlags,
+     plain<admin::undrain_node, undrained_text>("node"), kUndrainLongHelp},
     {"optimize", "", "Store older objects again in the profile of new ones", kOptimizeFlags,
      run_optimize, kOptimizeLongHelp},
     {"set-profile", "PROFILE", "Choose into how many shards objects are cut", kClientFlags,

@@ -18,6 +18,7 @@
 #include "cli/control_client.h"
 #include "cli/disks/paths.h"
 #include "cli/offline.h"
+#include "cli/plain_verb.h"
 #include "cli/text/level_text.h"
 #include "cli/verbs.h"
 #include "node/node.h"
@@ -147,11 +148,7 @@ Exit run_hold_level(const Args& args, Terminal& terminal) {
     });
 }
 
-Exit run_transfer_leadership(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::transfer_leadership,
-                        {.node = args.value("to").value_or("")},
-                        [](const admin::NewLeader& now) { return now.leader + " leads now."; });
-}
+std::string new_leader_text(const admin::NewLeader& now) { return now.leader + " leads now."; }
 
 constexpr Flag kCanStopFlags[] = {
     kLocalNode,
@@ -164,7 +161,7 @@ constexpr Flag kCanStopFlags[] = {
     kJson};
 constexpr Flag kTransferFlags[] = {
     kLocalNode,
-    {"to", "NAME", "the voter that becomes the leader; else the leader chooses", ""},
+    sets("node", {"to", "NAME", "the voter that becomes the leader; else the leader chooses", ""}),
     kJson};
 constexpr std::string_view kCanStopLongHelp =
     "The leader asks all nodes now. Exit code 0: you can stop it, and the others keep "
@@ -189,7 +186,7 @@ constexpr Verb kMaintenanceVerbs[] = {
     {"hold-level", "", "Keep it possible to go back to the release before", kHoldLevelFlags,
      run_hold_level, kHoldLevelLongHelp},
     {"transfer-leadership", "", "Make another voter the leader", kTransferFlags,
-     run_transfer_leadership},
+     plain<admin::transfer_leadership, new_leader_text>()},
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "admin/ops/master_keys.h"
 #include "cli/control_client.h"
+#include "cli/plain_verb.h"
 #include "cli/progress.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -110,21 +111,6 @@ Exit rotate(const Args& args, Terminal& terminal, const std::string& name) {
     return kExitOk;
 }
 
-Exit run_kms_create(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::create_master_key, {.name = args.operands()[0]},
-                        done_text);
-}
-
-Exit run_kms_disable(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::disable_master_key, {.name = args.operands()[0]},
-                        done_text);
-}
-
-Exit run_kms_enable(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::enable_master_key, {.name = args.operands()[0]},
-                        done_text);
-}
-
 Exit run_kms_rotate(const Args& args, Terminal& terminal) {
     return rotate(args, terminal, args.operands()[0]);
 }
@@ -152,10 +138,6 @@ std::string master_keys_text(const admin::MasterKeyList& list) {
     return text;
 }
 
-Exit run_kms_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_master_keys, {}, master_keys_text);
-}
-
 constexpr Flag kRotateKeyFlags[] = {
     kLocalNode,
     kNoWait,
@@ -181,13 +163,15 @@ constexpr std::string_view kDisableLongHelp =
 
 constexpr Verb kKmsVerbs[] = {
     {"kms key create", "NAME", "Make a key with which clients can encrypt objects", kClientFlags,
-     run_kms_create, kKmsLongHelp},
-    {"kms key list", "", "List the keys, and how much they encrypt", kClientFlags, run_kms_list},
+     plain<admin::create_master_key, done_text>("name"), kKmsLongHelp},
+    {"kms key list", "", "List the keys, and how much they encrypt", kClientFlags,
+     plain<admin::list_master_keys, master_keys_text>()},
     {"kms key rotate", "NAME", "Replace a key everywhere by a new one", kRotateKeyFlags,
      run_kms_rotate, kRotateLongHelp},
-    {"kms key disable", "NAME", "Refuse to use a key", kClientFlags, run_kms_disable,
-     kDisableLongHelp},
-    {"kms key enable", "NAME", "Use a key again", kClientFlags, run_kms_enable},
+    {"kms key disable", "NAME", "Refuse to use a key", kClientFlags,
+     plain<admin::disable_master_key, done_text>("name"), kDisableLongHelp},
+    {"kms key enable", "NAME", "Use a key again", kClientFlags,
+     plain<admin::enable_master_key, done_text>("name")},
 };
 constexpr Verb kRotateKeyVerbs[] = {
     {"rotate-key", "", "Replace the key of the cluster everywhere by a new one", kRotateKeyFlags,

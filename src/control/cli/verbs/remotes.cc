@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/plain_verb.h"
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
 #include "cli/verbs.h"
@@ -119,15 +120,6 @@ std::string remote_list_text(const admin::RemoteList& list) {
     return text.empty() ? "There are no remotes. `hamster remote add NAME URL` makes one." : text;
 }
 
-Exit run_remote_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_remotes, {}, remote_list_text);
-}
-
-Exit run_remote_remove(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::remove_remote, {.name = args.operands()[0]},
-                        done_text);
-}
-
 constexpr Flag kRemoteRegion{"region", "REGION", "its region; without this, it is asked", ""};
 constexpr Flag kRemoteCa{"ca", "FILE", "with https: trust these CAs, not those of the system", ""};
 constexpr Flag kRemoteAccept{"accept", "LIST",
@@ -168,11 +160,12 @@ constexpr std::string_view kRemoteSetLongHelp =
 constexpr Verb kVerbsOfRemotes[] = {
     {"remote add", "NAME URL", "Name another store to which buckets can be replicated",
      kRemoteAddFlags, run_remote_add, kRemoteAddLongHelp},
-    {"remote list", "", "List the remotes", kClientFlags, run_remote_list},
+    {"remote list", "", "List the remotes", kClientFlags,
+     plain<admin::list_remotes, remote_list_text>()},
     {"remote set", "NAME", "Change a remote: its address, key pair or limit", kRemoteSetFlags,
      run_remote_set, kRemoteSetLongHelp},
     {"remote remove", "NAME", "Remove a remote that no bucket uses", kClientFlags,
-     run_remote_remove},
+     plain<admin::remove_remote, done_text>("name")},
 };
 
 }  // namespace

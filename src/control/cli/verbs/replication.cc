@@ -11,6 +11,7 @@
 #include "base/encoding.h"
 #include "base/units.h"
 #include "cli/control_client.h"
+#include "cli/plain_verb.h"
 #include "cli/progress.h"
 #include "cli/text/link_text.h"
 #include "cli/text/shown_text.h"
@@ -83,12 +84,6 @@ std::string replication_report_text(const admin::ReplicationReport& report) {
     if (text.empty()) return "Nothing is replicated. See `hamster help replication add`.";
     text.pop_back();
     return text;
-}
-
-Exit run_replication_status(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::get_replication,
-                        {.bucket = args.operands().empty() ? "" : args.operands()[0]},
-                        replication_report_text);
 }
 
 Result<void> uncover_keys(const Args& args, const admin::LinkChoice& link,
@@ -188,17 +183,6 @@ std::string accepted_replicas_text(const admin::ReplicasRequest& request,
     return text + fmt::format("  hamster replication add BUCKET NAME/{}", request.bucket);
 }
 
-Exit run_replication_accept(const Args& args, Terminal& terminal) {
-    const admin::ReplicasRequest request{.bucket = args.operands()[0],
-                                         .user = args.value("user"),
-                                         .unlocks = args.is_on("unlocks"),
-                                         .off = args.is_on("off")};
-    return ask_and_show(args, terminal, admin::accept_replicas, request,
-                        [&](const admin::AcceptedReplicas& accepted) {
-                            return accepted_replicas_text(request, accepted);
-                        });
-}
-
 constexpr Flag kOnlyRemote{"remote", "REMOTE", "only the link to REMOTE, or to REMOTE/BUCKET", ""};
 constexpr Flag kReplicationAddFlags[] = {
     kLocalNode,
@@ -210,11 +194,10 @@ constexpr Flag kReplicationVerifyFlags[] = {kLocalNode,  kOnlyRemote,    kVerify
 constexpr Flag kReplicationSkipFlags[] = {
     kLocalNode, kOnlyRemote, {"key", "KEY", "only the failed versions of this key", ""}, kJson};
 constexpr Flag kReplicationAcceptFlags[] = {
-    kLocalNode,
-    {"user", "NAME", "from this user; you give it the permissions", ""},
-    {"unlocks", "", "let lifted holds and shortened GOVERNANCE retention follow", ""},
-    {"off", "", "take no more replicas; those that are here stay", ""},
-    kJson};
+    kLocalNode, sets("user", {"user", "NAME", "from this user; you give it the permissions", ""}),
+    sets("unlocks",
+         {"unlocks", "", "let lifted holds and shortened GOVERNANCE retention follow", ""}),
+    sets("off", {"off", "", "take no more replicas; those that are here stay", ""}), kJson};
 
 constexpr std::string_view kReplicationAddLongHelp =
     "Both buckets need versioning. If the one at the remote has another name, say REMOTE/BUCKET.\n"
@@ -244,7 +227,7 @@ constexpr Verb kReplicationVerbs[] = {
     {"replication add", "BUCKET REMOTE", "Keep a copy of a bucket at a remote",
      kReplicationAddFlags, run_replication_add, kReplicationAddLongHelp},
     {"replication status", "[BUCKET]", "Show how far the copies are behind, and why", kClientFlags,
-     run_replication_status},
+     plain<admin::get_replication, replication_report_text>("bucket")},
     {"replication verify", "BUCKET", "Compare a bucket with its copies", kReplicationVerifyFlags,
      run_replication_verify, kReplicationVerifyLongHelp},
     {"replication skip", "BUCKET", "Give up versions that cannot be copied", kReplicationSkipFlags,
@@ -252,7 +235,8 @@ constexpr Verb kReplicationVerbs[] = {
     {"replication remove", "BUCKET REMOTE", "Copy a bucket to a remote no longer", kClientFlags,
      run_replication_remove},
     {"replication accept", "BUCKET", "Let a bucket take replicas from another Hamster",
-     kReplicationAcceptFlags, run_replication_accept, kReplicationAcceptLongHelp},
+     kReplicationAcceptFlags, plain<admin::accept_replicas, accepted_replicas_text>("bucket"),
+     kReplicationAcceptLongHelp},
 };
 
 }  // namespace

@@ -30,9 +30,6 @@ constexpr int kExitNotExact = 4;
 
 Result<void> check_restore_flags(const Args& args) {
     const bool looks = args.is_on("watch") || args.is_on("stop");
-    if (args.is_on("watch") && args.is_on("stop")) {
-        return fail(Code::kInvalid, "-watch and -stop do not go together");
-    }
     for (const char* flag : {"to", "prefix", "dry-run", "all"}) {
         if (!looks || !args.was_given(flag)) continue;
         return fail(Code::kInvalid,
@@ -249,7 +246,8 @@ constexpr Flag kRestoreFlags[] = {
     {"all", "", "show every key that would change, not only the first ones", ""},
     {"force", "", "do not ask", ""},
     kNoWait,
-    {"watch", "", "show the restore that is running, or the last one", ""},
+    excluding("stop", "-watch and -stop do not go together",
+              {"watch", "", "show the restore that is running, or the last one", ""}),
     {"stop", "", "stop it; what is restored stays so", ""},
     kJson};
 constexpr std::string_view kRestoreLongHelp =

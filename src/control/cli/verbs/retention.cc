@@ -167,9 +167,6 @@ Exit end_with_losses(const Args& args, Form form, Terminal& terminal) {
 }
 
 Exit run_retention_report(const Args& args, Terminal& terminal) {
-    if (args.is_on("json") && args.is_on("csv")) {
-        return fail_usage("-json and -csv do not go together");
-    }
     const Form form = args.is_on("json")  ? Form::kJson
                       : args.is_on("csv") ? Form::kCsv
                                           : Form::kText;
@@ -306,8 +303,10 @@ Exit run_reset_dates(const Args& args, Terminal& terminal) {
                 text_of_reset(reset, *locks));
 }
 
-constexpr Flag kReportFlags[] = {
-    kLocalNode, {"csv", "", "print CSV, for a spreadsheet", ""}, kJson};
+constexpr Flag kReportFlags[] = {kLocalNode,
+                                 excluding("json", "-json and -csv do not go together",
+                                           {"csv", "", "print CSV, for a spreadsheet", ""}),
+                                 kJson};
 constexpr std::string_view kReportLongHelp =
     "Lists every version of the bucket that has or had a retention or a legal hold: whether it is "
     "locked now, how,\nuntil when, and since when. Then it lists the users who bypassed governance "

@@ -9,6 +9,7 @@
 
 #include "base/ascii_case.h"
 #include "cli/control_client.h"
+#include "cli/plain_verb.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -32,10 +33,6 @@ std::string settings_text(const Reply<admin::Settings>& settings) {
         if (more > 0) lines.push_back(fmt::format("  and {} more", more));
     }
     return fmt::format("{}", fmt::join(lines, "\n"));
-}
-
-Exit run_settings_show(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::get_settings, {}, settings_text);
 }
 
 Exit run_settings_set(const Args& args, Terminal& terminal) {
@@ -79,8 +76,8 @@ constexpr Flag kSetSettingFlags[] = {
     kJson};
 
 constexpr Verb kSettingsVerbs[] = {
-    {"settings show", "", "Show what holds for the whole cluster", kClientFlags, run_settings_show,
-     kSettingsLongHelp},
+    {"settings show", "", "Show what holds for the whole cluster", kClientFlags,
+     plain<admin::get_settings, settings_text>(), kSettingsLongHelp},
     {"settings set", "NAME VALUE", "Change what holds for the whole cluster", kSetSettingFlags,
      run_settings_set, kSettingsLongHelp},
 };

@@ -11,6 +11,7 @@
 #include "cli/confirm.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/plain_verb.h"
 #include "cli/progress.h"
 #include "cli/rate_flag.h"
 #include "cli/text/shown_text.h"
@@ -168,15 +169,10 @@ Exit run_site_verify(const Args& args, Terminal& terminal) {
     return is_equal ? kExitOk : kExitFailed;
 }
 
-Exit run_site_leave_out(const Args& args, Terminal& terminal) {
-    const admin::LeaveOutRequest request{.bucket = args.operands()[0], .off = args.is_on("off")};
-    return ask_and_show(
-        args, terminal, admin::leave_out_of_site, request, [&](const admin::Nothing& /*answer*/) {
-            return fmt::format("The bucket {} {}.", escape_for_display(request.bucket),
-                               request.off
-                                   ? "follows to the second site, if it has versioning"
+std::string left_out_text(const admin::LeaveOutRequest& request, const admin::Nothing& /*answer*/) {
+    return fmt::format("The bucket {} {}.", escape_for_display(request.bucket),
+                       request.off ? "follows to the second site, if it has versioning"
                                    : "does not follow. The second site keeps what it has of it");
-        });
 }
 
 // Clients would wait for what does not end by itself.
@@ -302,7 +298,8 @@ constexpr Flag kSiteSetFlags[] = {
     rate_flag(false),
     {"accept", "KIND", "key-names: a copy under another key is no fault. Or none", ""},
     kJson};
-constexpr Flag kSiteLeaveOutFlags[] = {kLocalNode, {"off", "", "let it follow again", ""}, kJson};
+constexpr Flag kSiteLeaveOutFlags[] = {kLocalNode,
+                                       sets("off", {"off", "", "let it follow again", ""}), kJson};
 constexpr Flag kSiteHandOverFlags[] = {
     kLocalNode,
     {"off", "", "take writes again, unless the second site was promoted", ""},
@@ -351,7 +348,7 @@ constexpr Verb kSiteVerbs[] = {
     {"site set", "", "Change the address of the second site, or the limit", kSiteSetFlags,
      run_site_set},
     {"site leave-out", "BUCKET", "Keep no copy of a bucket at the second site", kSiteLeaveOutFlags,
-     run_site_leave_out},
+     plain<admin::leave_out_of_site, left_out_text>("bucket")},
     {"site hand-over", "", "Stop writes at the first site, for a planned switch",
      kSiteHandOverFlags, run_site_hand_over, kSiteHandOverLongHelp},
     {"site promote", "", "Make the second site the first", kSitePromoteFlags, run_site_promote,

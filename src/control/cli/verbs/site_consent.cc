@@ -11,6 +11,7 @@
 #include "admin/ops/site/site_versions.h"
 #include "base/units.h"
 #include "cli/control_client.h"
+#include "cli/plain_verb.h"
 #include "cli/text/shown_text.h"
 #include "cli/text/site_text.h"
 #include "cli/verbs.h"
@@ -96,11 +97,8 @@ std::string allowances_text(const admin::SiteAllowances& all) {
 
 Exit run_site_allow(const Args& args, Terminal& terminal) {
     const bool has_bucket = !args.operands().empty();
-    const admin::SiteAllowance request{.bucket = has_bucket ? args.operands()[0] : "",
-                                       .unlocks = args.is_on("unlocks"),
-                                       .tags = args.is_on("tags"),
-                                       .public_acls = args.is_on("public-acls"),
-                                       .deletes = args.is_on("deletes")};
+    auto request = bound_request<admin::SiteAllowance>(args);
+    if (has_bucket) request.bucket = args.operands()[0];
     const bool allows = !allowance_flags(request).empty();
     if (!has_bucket && !allows && !args.is_on("off")) {
         return ask_and_show(args, terminal, admin::list_site_allowances, {}, allowances_text);
@@ -147,10 +145,12 @@ constexpr Flag kSiteConsentFlags[] = {kLocalNode,
                                       kJson};
 constexpr Flag kSiteAllowFlags[] = {
     kLocalNode,
-    {"unlocks", "", "lifted holds and shortened GOVERNANCE retention follow", ""},
-    {"tags", "", "new tags follow, also if a lifecycle rule or a policy asks for them", ""},
-    {"public-acls", "", "public ACLs of objects follow", ""},
-    {"deletes", "", "this site's own users may delete versions, and the bucket", ""},
+    sets("unlocks", {"unlocks", "", "lifted holds and shortened GOVERNANCE retention follow", ""}),
+    sets("tags",
+         {"tags", "", "new tags follow, also if a lifecycle rule or a policy asks for them", ""}),
+    sets("public_acls", {"public-acls", "", "public ACLs of objects follow", ""}),
+    sets("deletes",
+         {"deletes", "", "this site's own users may delete versions, and the bucket", ""}),
     {"off", "", "allow none of these", ""},
     kJson};
 constexpr Flag kSiteOnlyHereFlags[] = {

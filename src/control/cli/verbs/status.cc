@@ -192,12 +192,6 @@ Exit run_status_check(const Args& args, Terminal& terminal) {
 }
 
 Exit run_status(const Args& args, Terminal& terminal) {
-    if (args.is_on("check") ? args.is_on("watch") : args.is_on("quiet")) {
-        const Error wrong{Code::kInvalid, args.is_on("check")
-                                              ? "-check looks once: leave out -watch"
-                                              : "-quiet needs -check"};
-        return fail_with(kExitUsage, wrong);
-    }
     if (args.is_on("check")) return run_status_check(args, terminal);
     for (;;) {
         auto answer = ask(args, admin::get_status);
@@ -221,8 +215,10 @@ Exit run_status(const Args& args, Terminal& terminal) {
 
 constexpr Flag kStatusFlags[] = {
     kLocalNode,
-    {"check", "", "print only the first sentence, and tell it by the exit code", ""},
-    {"quiet", "", "with -check: print nothing if the exit code is 0", ""},
+    excluding("watch", "-check looks once: leave out -watch",
+              {"check", "", "print only the first sentence, and tell it by the exit code", ""}),
+    needing("check", "-quiet needs -check",
+            {"quiet", "", "with -check: print nothing if the exit code is 0", ""}),
     {"watch", "", "show it again every two seconds", ""},
     kJson};
 

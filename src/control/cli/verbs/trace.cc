@@ -16,6 +16,7 @@
 #include "bench/options.h"
 #include "cli/control_client.h"
 #include "cli/pipe.h"
+#include "cli/plain_verb.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -25,9 +26,7 @@ namespace {
 constexpr std::chrono::milliseconds kTraceEvery{500};
 
 Result<admin::TraceRequest> trace_request_in(const Args& args) {
-    admin::TraceRequest request{.user = args.value("user").value_or(""),
-                                .bucket = args.value("bucket").value_or(""),
-                                .status = args.value("status").value_or("")};
+    auto request = bound_request<admin::TraceRequest>(args);
     if (const auto text = args.value("slower-than")) {
         TRY_ASSIGN(const auto least, bench::parse_duration(*text));
         request.slower_than_ms = static_cast<std::uint64_t>(least.count()) / 1000;
@@ -146,10 +145,10 @@ Exit run_trace(const Args& args, Terminal& terminal) {
 
 constexpr Flag kTraceFlags[] = {
     kLocalNode,
-    {"user", "NAME", "only requests of this user or role, `root` or `anonymous`", ""},
-    {"bucket", "BUCKET", "only requests to this bucket", ""},
-    with_choices("errors",
-                 {"status", "STATUS", "only `errors`, or a status such as 403 or 5xx", ""}),
+    sets("user", {"user", "NAME", "only requests of this user or role, `root` or `anonymous`", ""}),
+    sets("bucket", {"bucket", "BUCKET", "only requests to this bucket", ""}),
+    sets("status", with_choices("errors", {"status", "STATUS",
+                                           "only `errors`, or a status such as 403 or 5xx", ""})),
     {"slower-than", "DURATION", "only requests that take this long, such as 500ms", ""},
     with_choices("none", {"limit", "N", "end after so many requests", ""}),
     {"json", "", "print one JSON object on each line", ""}};

@@ -61,9 +61,6 @@ Result<admin::UsagePage> gather_usage(
 }
 
 Exit run_usage(const Args& args, Terminal& terminal) {
-    if (args.was_given("bucket") && args.was_given("user")) {
-        return fail_usage("say -bucket or -user, not both");
-    }
     Gathered<admin::UsageRow> buckets;
     Gathered<admin::UsageRow> owners;
     TRY_ASSIGN(const auto first, gather_usage(args, admin::list_bucket_usage, &buckets));
@@ -157,7 +154,7 @@ Exit run_quota_clear_user(const Args& args, Terminal& terminal) {
 
 constexpr Flag kUsageFlags[] = {
     kLocalNode,
-    {"bucket", "NAME", "only this bucket", ""},
+    excluding("user", "say -bucket or -user, not both", {"bucket", "NAME", "only this bucket", ""}),
     {"user", "NAME", "only this user, or root, and the buckets of that owner", ""},
     kJson};
 constexpr std::string_view kUsageLongHelp =

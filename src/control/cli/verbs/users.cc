@@ -14,6 +14,7 @@
 #include "cli/control_client.h"
 #include "cli/document_file.h"
 #include "cli/metrics/figures.h"
+#include "cli/plain_verb.h"
 #include "cli/verbs.h"
 
 namespace hamster::cli {
@@ -134,15 +135,6 @@ Exit run_user_create(const Args& args, Terminal& terminal) {
                         pair_text);
 }
 
-Exit run_user_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_users, {}, users_text);
-}
-
-Exit run_user_disable(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::disable_user, {.name = args.operands()[0]},
-                        ended_user_text);
-}
-
 std::string enabled_text(const admin::EnabledUser& answer) {
     if (answer.keeps_sessions_ended && answer.refuses_signature_v2) return "Done.";
     if (!answer.keeps_sessions_ended) {
@@ -154,16 +146,6 @@ std::string enabled_text(const admin::EnabledUser& answer) {
            "ones can work again in their\nlast hour. For up to a week, new ones may be refused "
            "unless they last an hour or a week.\nTo avoid both, give the user a new key, and run: "
            "hamster key delete OLD_ID";
-}
-
-Exit run_user_enable(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::enable_user, {.name = args.operands()[0]},
-                        enabled_text);
-}
-
-Exit run_user_delete(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::delete_user, {.name = args.operands()[0]},
-                        ended_user_text);
 }
 
 Exit run_key_create(const Args& args, Terminal& terminal) {
@@ -190,20 +172,10 @@ Exit run_key_create(const Args& args, Terminal& terminal) {
     return ask_and_show(args, terminal, create, wanted, pair_text);
 }
 
-Exit run_key_list(const Args& args, Terminal& terminal) {
-    const admin::UserKeysRequest request{.user = args.value("user"),
-                                         .made_by = args.value("made-by")};
-    return ask_and_show(
-        args, terminal, admin::list_user_keys, request, [&request](const admin::UserKeyList& list) {
-            return request.made_by && list.keys.empty() ? "No key was made with this one."
-                                                        : user_keys_text(list);
-        });
-}
-
-Exit run_key_rename(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::rename_key,
-                        {.access_key_id = args.operands()[0], .key_name = args.operands()[1]},
-                        done_text);
+std::string listed_keys_text(const admin::UserKeysRequest& request,
+                             const admin::UserKeyList& list) {
+    return request.made_by && list.keys.empty() ? "No key was made with this one."
+                                                : user_keys_text(list);
 }
 
 Exit run_key_delete(const Args& args, Terminal& terminal) {
@@ -226,10 +198,9 @@ constexpr std::string_view kChosenLongHelp =
 
 constexpr Flag kNewUserFlags[] = {kLocalNode, kChosenId, kChosenSecret, kJson};
 constexpr Flag kKeyListFlags[] = {
-    kLocalNode,
-    {"user", "NAME", "only the keys of this user", ""},
-    {"made-by", "ACCESS_KEY_ID", "only the keys that were made with this one, also through others",
-     ""},
+    kLocalNode, sets("user", {"user", "NAME", "only the keys of this user", ""}),
+    sets("made_by", {"made-by", "ACCESS_KEY_ID",
+                     "only the keys that were made with this one, also through others", ""}),
     kJson};
 constexpr Flag kKeyDeleteFlags[] = {
     kLocalNode,
@@ -253,16 +224,20 @@ constexpr Flag kKeyFlags[] = {
 constexpr Verb kUserVerbs[] = {
     {"user create", "NAME", "Make a user; shows the key pair, once", kNewUserFlags, run_user_create,
      kChosenLongHelp},
-    {"user list", "", "List users and their keys", kClientFlags, run_user_list},
-    {"user disable", "NAME", "Refuse a user's requests", kClientFlags, run_user_disable},
-    {"user enable", "NAME", "Accept a user's requests again", kClientFlags, run_user_enable},
+    {"user list", "", "List users and their keys", kClientFlags,
+     plain<admin::list_users, users_text>()},
+    {"user disable", "NAME", "Refuse a user's requests", kClientFlags,
+     plain<admin::disable_user, ended_user_text>("name")},
+    {"user enable", "NAME", "Accept a user's requests again", kClientFlags,
+     plain<admin::enable_user, enabled_text>("name")},
     {"user delete", "NAME", "Delete a user and all keys of the user", kClientFlags,
-     run_user_delete},
+     plain<admin::delete_user, ended_user_text>("name")},
     {"key create", "USER", "Make another key pair for a user; shows it, once", kKeyFlags,
      run_key_create, kChosenLongHelp},
     {"key list", "", "List keys, with their names and when they were last used", kKeyListFlags,
-     run_key_list},
-    {"key rename", "ACCESS_KEY_ID NAME", "Give a key another name", kClientFlags, run_key_rename},
+     plain<admin::list_user_keys, listed_keys_text>()},
+    {"key rename", "ACCESS_KEY_ID NAME", "Give a key another name", kClientFlags,
+     plain<admin::rename_key, done_text>("access_key_id key_name")},
     {"key delete", "ACCESS_KEY_ID", "Delete one key pair", kKeyDeleteFlags, run_key_delete,
      kKeyDeleteLongHelp},
 };

@@ -15,6 +15,7 @@
 #include "cli/chosen_secret.h"
 #include "cli/control_client.h"
 #include "cli/document_file.h"
+#include "cli/plain_verb.h"
 #include "cli/text/shown_text.h"
 #include "cli/text/target_text.h"
 #include "cli/verbs.h"
@@ -170,10 +171,6 @@ std::string webhooks_text(const admin::WebhookList& list) {
     return text.empty() ? "There are no webhooks. `hamster webhook add NAME URL` makes one." : text;
 }
 
-Exit run_webhook_list(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::list_webhooks, {}, webhooks_text);
-}
-
 std::string webhook_test_text(const admin::WebhookTest& test) {
     std::string text = test.ok ? fmt::format("OK: the receiver answers {}", test.status)
                                : "FAILED: " + escape_for_display(test.error);
@@ -205,11 +202,6 @@ Exit run_webhook_skip(const Args& args, Terminal& terminal) {
             return fmt::format("Skipped {}. Still waiting: {}.",
                                base::count_text(done.skipped, "event"), done.waiting);
         });
-}
-
-Exit run_webhook_remove(const Args& args, Terminal& terminal) {
-    return ask_and_show(args, terminal, admin::remove_webhook,
-                        {.name = args.operands()[0], .force = args.is_on("force")}, done_text);
 }
 
 constexpr Flag kWebhookDialect = with_choices(
@@ -247,7 +239,8 @@ constexpr Flag kWebhookSkipFlags[] = {
     {"all", "", "give up all events that wait", ""},
     kJson};
 constexpr Flag kWebhookRemoveFlags[] = {
-    kLocalNode, {"force", "", "although buckets name it, or events wait for it", ""}, kJson};
+    kLocalNode, sets("force", {"force", "", "although buckets name it, or events wait for it", ""}),
+    kJson};
 
 constexpr std::string_view kWebhookAddLongHelp =
     "The leader posts each event to the URL, at least once, and in order for each key. While the\n"
@@ -278,14 +271,15 @@ constexpr Verb kWebhookVerbs[] = {
     {"webhook add", "NAME URL", "Name a receiver to which buckets can send their events",
      kWebhookAddFlags, run_webhook_add, kWebhookAddLongHelp},
     {"webhook list", "", "List the webhooks, what waits for them, and why", kClientFlags,
-     run_webhook_list},
+     plain<admin::list_webhooks, webhooks_text>()},
     {"webhook set", "NAME", "Change a webhook; its events keep waiting", kWebhookSetFlags,
      run_webhook_set, kWebhookSetLongHelp},
     {"webhook test", "NAME", "Send a test event, and show the answer", kClientFlags,
      run_webhook_test, kWebhookTestLongHelp},
     {"webhook skip", "NAME", "Give up an event that the receiver refuses", kWebhookSkipFlags,
      run_webhook_skip, kWebhookSkipLongHelp},
-    {"webhook remove", "NAME", "Remove a webhook", kWebhookRemoveFlags, run_webhook_remove},
+    {"webhook remove", "NAME", "Remove a webhook", kWebhookRemoveFlags,
+     plain<admin::remove_webhook, done_text>("name")},
 };
 
 }  // namespace
