@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
+#include <memory>
+#include <string>
 
 #include "base/ascii_case.h"
 #include "base/assert.h"
@@ -164,15 +167,10 @@ constexpr Example kImportExamples[] = {
 };
 
 constexpr Example kEncryptionExamples[] = {
-    {"encrypt -existing"},
-    {"rotate-key"},
-    {"kms key create payroll"},
-    {"kms key list"},
-    {"kms key rotate payroll"},
-    {"kms key disable payroll"},
-    {"kms key enable payroll"},
-    {"rotate-secret"},
-    {"rotate-ca"},
+    {"encrypt -existing"},      {"rotate-key"},
+    {"kms key create payroll"}, {"kms key list"},
+    {"kms key rotate payroll"}, {"kms key disable payroll"},
+    {"kms key enable payroll"}, {"rotate-secret"},
 };
 
 constexpr Example kSetupExamples[] = {
@@ -181,7 +179,6 @@ constexpr Example kSetupExamples[] = {
     {"serve -s3 :9000 -tls-cert cert.pem -tls-key key.pem", "Serve other machines, with TLS"},
     {"config check"},
     {"export"},
-    {"schema"},
     {"apply store.yaml -dry-run"},
     {"settings show"},
     {"settings set block-public-access on"},
@@ -201,7 +198,6 @@ constexpr Example kTroubleExamples[] = {
     {"retention release records"},
     {"accept-disk"},
     {"accept-time"},
-    {"reset-dates"},
 };
 
 constexpr Example kToolsExamples[] = {
@@ -238,6 +234,44 @@ constexpr Subject kSubjects[] = {
     {"tools", "Run a benchmark; print the version or the man page", kToolsExamples},
 };
 
+// The words of the subcommand, with the placeholders of all that it requires.
+std::string default_example(const Verb& verb) {
+    std::string line(verb.path);
+    for (const std::string_view operand : split_words(verb.operands)) {
+        if (!operand.starts_with('[')) line += fmt::format(" {}", operand);
+    }
+    for (const Flag& flag : verb.flags) {
+        if (!flag.required || flag.name == kDataDir.name) continue;
+        line += fmt::format(" -{} {}", flag.name, flag.value);
+    }
+    return line;
+}
+
+// Returns kSubjects with a default example for each subcommand that they do not list.
+std::vector<Subject> complete_subjects() {
+    static std::deque<std::string> lines;
+    static std::deque<std::vector<Example>> examples;
+    std::vector<Subject> all(std::begin(kSubjects), std::end(kSubjects));
+    std::vector<const Verb*> listed;
+    for (const Subject& subject : all) {
+        for (const Verb* verb : verbs_of(subject)) listed.push_back(verb);
+    }
+    const Verb* const end = std::to_address(verbs().end());
+    for (Subject& subject : all) {
+        std::vector<Example>& own = examples.emplace_back();
+        for (const Example& example : subject.examples) {
+            own.push_back(example);
+            if (!example.purpose.empty()) continue;
+            for (const Verb* next = &verb_of(example) + 1;
+                 next != end && !std::ranges::contains(listed, next); ++next) {
+                own.push_back({lines.emplace_back(default_example(*next))});
+            }
+        }
+        subject.examples = own;
+    }
+    return all;
+}
+
 // How much the subject speaks of words that begin with `stem`.
 int weight_in(const Subject& subject, std::string_view stem) {
     const auto is_in = [stem](std::string_view text) {
@@ -254,11 +288,15 @@ int weight_in(const Subject& subject, std::string_view stem) {
 
 }  // namespace
 
-std::span<const Subject> subjects() { return kSubjects; }
+std::span<const Subject> subjects() {
+    static const std::vector<Subject> all = complete_subjects();
+    return all;
+}
 
 const Subject* find_subject(std::string_view name) {
-    const auto* const found = std::ranges::find(kSubjects, name, &Subject::name);
-    return found == std::end(kSubjects) ? nullptr : found;
+    const std::span<const Subject> all = subjects();
+    const auto found = std::ranges::find(all, name, &Subject::name);
+    return found == all.end() ? nullptr : &*found;
 }
 
 const Verb& verb_of(const Example& example) {
@@ -282,7 +320,7 @@ const Subject* subject_about(std::span<const std::string> words) {
     std::ranges::replace(typed, '-', ' ');
     const Subject* best = nullptr;
     int most = 0;
-    for (const Subject& subject : kSubjects) {
+    for (const Subject& subject : subjects()) {
         int weight = 0;
         for (std::string_view stem : split_words(typed)) {
             if (stem.size() > kShortestStem && stem.ends_with('s')) stem.remove_suffix(1);

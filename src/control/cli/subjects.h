@@ -1,6 +1,9 @@
 // The help topics, called subjects: each is a task such as "undo" or "disks", with example command
 // lines. Every subcommand belongs to exactly one subject. The help, the man page and the reference
 // list the subcommands in this order.
+//
+// A subcommand that has no example in subjects.cc is listed after the one above it in verbs(), with
+// its usage as the example.
 #pragma once
 
 #include <span>

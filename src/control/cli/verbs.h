@@ -1,7 +1,7 @@
 // The table of all subcommands of `hamster` (each a `Verb`, see args.h), and the flags that many of
 // them share. Dispatch, help and shell completion are generated from it. Each file in verbs/
-// defines some rows, with their flags and the functions that run them. A new subcommand also needs
-// an example in subjects.cc.
+// defines some rows, with their flags and the functions that run them. plain_verb.h
+// shows the shortest form of a row.
 #pragma once
 
 #include <span>
