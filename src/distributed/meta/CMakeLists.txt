@@ -39,6 +39,7 @@ hamster_module(meta
         transfer/site_expiry.cc transfer/site_guard.cc transfer/site_links.cc transfer/site_news.cc
         transfer/site_order.cc transfer/site_settings.cc transfer/unsent.cc transfer/withheld.cc
         txn/command_result.cc txn/staging.cc txn/txn.cc
+        view/bucket_settings.cc
         view/compression.cc view/deleted_keys.cc view/feed.cc view/feed_targets.cc view/feed_values.cc
         view/fencing_tokens.cc view/forced_delete.cc view/imports.cc view/key_uses.cc view/links.cc
         view/named_versions.cc view/outline.cc view/point_in_time_walk.cc view/restores.cc view/second_histories.cc
