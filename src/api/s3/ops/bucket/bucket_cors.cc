@@ -129,7 +129,7 @@ runtime::Task<S3Result<Reply>> get_bucket_cors(Context* context, const VerifiedR
 
 runtime::Task<S3Result<Reply>> put_bucket_cors(Context* context, const VerifiedRequest* request,
                                                RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body, kCorsKind));
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_cors(), parse_cors(text));
     auto written = co_await write_setting(context, request, kCorsKind, std::move(setting), 200);

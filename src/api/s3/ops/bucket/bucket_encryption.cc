@@ -106,7 +106,8 @@ runtime::Task<S3Result<Reply>> get_bucket_encryption(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_encryption(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(auto text,
+                  co_await read_setting_body(context, request, body, kEncryptionSetting));
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_encryption(), parse_bucket_encryption(text));
     auto written =

@@ -8,7 +8,6 @@
 #include "s3/ops/arguments.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/bucket/lifecycle_xml.h"
-#include "s3/ops/bucket/setting_sizes.h"
 
 namespace hamster::s3::ops {
 
@@ -45,9 +44,7 @@ runtime::Task<S3Result<Reply>> get_bucket_lifecycle(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_lifecycle(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(
-                                 context, request, body,
-                                 most_bytes_of_setting(proto::BucketSetting::kLifecycle)));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body, kLifecycleSetting));
     std::optional<proto::BucketSetting> setting(std::in_place);
     proto::Lifecycle& lifecycle = *setting->mutable_lifecycle();
     CO_TRY_ASSIGN(lifecycle, parse_lifecycle(text));

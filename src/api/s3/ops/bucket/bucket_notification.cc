@@ -76,7 +76,8 @@ runtime::Task<S3Result<Reply>> get_bucket_notification(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_notification(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(auto text,
+                  co_await read_setting_body(context, request, body, kNotificationsKind));
     CO_TRY_ASSIGN(std::optional<proto::Notifications> rules,
                   co_await plan_rules(context, request, std::move(text)));
     if (!rules) co_return Reply();

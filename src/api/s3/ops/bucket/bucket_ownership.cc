@@ -85,7 +85,7 @@ runtime::Task<S3Result<Reply>> get_bucket_ownership(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_ownership(Context* context,
                                                     const VerifiedRequest* request,
                                                     RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body, kOwnershipSetting));
     CO_TRY_ASSIGN(const proto::Ownership::Rule rule, parse_controls(text));
     if (rule == proto::Ownership::ENFORCED) {
         CO_TRY_ASSIGN(const BucketAccess access, co_await open_bucket(context, request));

@@ -12,7 +12,6 @@
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/bucket/replication_xml.h"
-#include "s3/ops/bucket/setting_sizes.h"
 
 namespace hamster::s3::ops {
 
@@ -80,9 +79,7 @@ runtime::Task<S3Result<Reply>> get_bucket_replication(Context* context,
 runtime::Task<S3Result<Reply>> put_bucket_replication(Context* context,
                                                       const VerifiedRequest* request,
                                                       RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(
-                                 context, request, body,
-                                 most_bytes_of_setting(proto::BucketSetting::kReplication)));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body, kReplicationKind));
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_replication(), parse_replication(text));
     CO_TRY_ASSIGN(auto opened, co_await open_bucket(context, request));

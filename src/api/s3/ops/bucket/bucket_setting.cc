@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "meta/view/bucket_settings.h"
 #include "s3/ops/access.h"
 #include "s3/ops/commit.h"
 
@@ -26,6 +27,13 @@ runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
     CO_TRY(text);
     if (text->empty()) co_return refuse(ErrorCode::kMissingRequestBody);
     co_return text;
+}
+
+runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body,
+                                                       proto::BucketSetting::SettingCase kind) {
+    return read_setting_body(context, request, body, meta::bucket_setting(kind).max_xml_bytes);
 }
 
 runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedRequest* request,

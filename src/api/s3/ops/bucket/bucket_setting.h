@@ -13,7 +13,8 @@
 
 namespace hamster::s3::ops {
 
-inline constexpr std::size_t kMaxSettingBytes = 64ULL << 10;  // of a body; S3, for CORS
+// Of a body that configures something outside the table of settings, such as versioning.
+inline constexpr std::size_t kMaxSettingBytes = 64ULL << 10;
 
 // Returns the setting, or fails with the code `missing` if it is not set.
 runtime::Task<S3Result<proto::BucketSetting>> read_setting(Context* context,
@@ -25,6 +26,11 @@ runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body,
                                                        std::size_t limit = kMaxSettingBytes);
+// The same, with the limit that the table of settings has for `kind`.
+runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
+                                                       const VerifiedRequest* request,
+                                                       RequestBody* body,
+                                                       proto::BucketSetting::SettingCase kind);
 // Commits `setting`, or removes it if that is nullopt, and responds with `status`. `sent` is as in
 // Question.
 runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedRequest* request,

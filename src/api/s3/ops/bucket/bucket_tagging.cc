@@ -21,7 +21,7 @@ runtime::Task<S3Result<Reply>> get_bucket_tagging(Context* context, const Verifi
 
 runtime::Task<S3Result<Reply>> put_bucket_tagging(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body, kTagsKind));
     CO_TRY_ASSIGN(Tags tags, parse_tag_xml(text, kMaxBucketTags));
     std::optional<proto::BucketSetting> setting;
     if (!tags.empty()) *setting.emplace().mutable_tags()->mutable_tags() = std::move(tags);

@@ -12,7 +12,6 @@
 #include "meta/schema/limits.h"
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
-#include "s3/ops/bucket/setting_sizes.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -219,9 +218,8 @@ runtime::Task<S3Result<Reply>> get_bucket_website(Context* context, const Verifi
 
 runtime::Task<S3Result<Reply>> put_bucket_website(Context* context, const VerifiedRequest* request,
                                                   RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(
-                                 context, request, body,
-                                 most_bytes_of_setting(proto::BucketSetting::kWebsite)));
+    CO_TRY_ASSIGN(auto text,
+                  co_await read_setting_body(context, request, body, website_xml::kKind));
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_website(), parse_website(text));
     auto written =

@@ -84,7 +84,8 @@ runtime::Task<S3Result<Reply>> get_public_access_block(Context* context,
 runtime::Task<S3Result<Reply>> put_public_access_block(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body) {
-    CO_TRY_ASSIGN(auto text, co_await read_setting_body(context, request, body));
+    CO_TRY_ASSIGN(auto text,
+                  co_await read_setting_body(context, request, body, kPublicAccessSetting));
     std::optional<proto::BucketSetting> setting(std::in_place);
     CO_TRY_ASSIGN(*setting->mutable_public_access(), parse_public_access(text));
     auto written =

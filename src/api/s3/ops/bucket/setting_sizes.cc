@@ -5,9 +5,9 @@
 #include <string>
 
 #include "base/units.h"
+#include "meta/view/bucket_settings.h"
 #include "s3/events/rules.h"
 #include "s3/ops/bucket/bucket_cors.h"
-#include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/bucket/bucket_website.h"
 #include "s3/ops/bucket/lifecycle_xml.h"
 #include "s3/ops/bucket/replication_xml.h"
@@ -27,21 +27,9 @@ std::string xml_of_rules(const proto::BucketSetting& setting) {
 
 }  // namespace
 
-std::size_t most_bytes_of_setting(proto::BucketSetting::SettingCase kind) {
-    switch (kind) {
-        case proto::BucketSetting::kLifecycle:
-        case proto::BucketSetting::kReplication:
-            return 2ULL << 20;  // 1,000 rules with long filters
-        case proto::BucketSetting::kWebsite:
-            return 128ULL << 10;  // as in AWS
-        default:
-            return kMaxSettingBytes;
-    }
-}
-
 S3Result<> check_size_of_setting(const proto::BucketSetting& setting) {
     const std::size_t bytes = xml_of_rules(setting).size();
-    const std::size_t most = most_bytes_of_setting(setting.setting_case());
+    const std::size_t most = meta::bucket_setting(setting.setting_case()).max_xml_bytes;
     if (bytes <= most) return {};
     return refuse(ErrorCode::kInvalidRequest,
                   fmt::format("these rules take {} in S3's XML, and the limit is {}",
