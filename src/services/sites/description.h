@@ -56,11 +56,6 @@ std::string spare_name(const proto::Entity& entity);
 
 using SettingKind = proto::BucketSetting::SettingCase;
 std::vector<SettingKind> setting_kinds();
-// Whether the setting refers to webhooks, remotes or senders of replicas, which no description has.
-inline bool names_others(SettingKind kind) {
-    return kind == proto::BucketSetting::kNotifications ||
-           kind == proto::BucketSetting::kReplication || kind == proto::BucketSetting::kReplicas;
-}
 // In both, an empty setting stands for none.
 const proto::BucketSetting& setting_in(const proto::DescribedBucket& bucket, SettingKind kind);
 void set_setting(proto::DescribedBucket* bucket, SettingKind kind, proto::BucketSetting setting);

@@ -7,6 +7,7 @@
 #include "crypto/hmac.h"
 #include "crypto/seal.h"
 #include "meta/schema/level.h"
+#include "meta/view/bucket_settings.h"
 #include "meta/view/site.h"
 #include "meta/view/site_settings.h"
 #include "sites/description_check.h"
@@ -38,9 +39,9 @@ proto::DescribedBucket told_of(const proto::DescribedBucket& bucket, const proto
     for (const proto::BucketSetting& setting : bucket.settings()) {
         if (is_of_pairing(setting, site)) continue;
         proto::BucketSetting& one = *told.add_settings() = setting;
-        if (one.has_notifications()) one.mutable_notifications()->Clear();
-        if (one.has_replication()) one.mutable_replication()->Clear();
-        if (one.has_replicas()) one.mutable_replicas()->Clear();
+        const SettingKind kind = one.setting_case();
+        if (meta::bucket_setting(kind).at_second_site == meta::AtSecondSite::kNotCopied)
+            meta::mutable_content_of(&one, kind)->Clear();
     }
     return told;
 }
@@ -68,8 +69,12 @@ std::string add_received_item(const proto::HeardItem& heard, const crypto::Key25
 }
 
 void fit_to_level(proto::DescribedBucket* bucket, std::uint32_t level) {
-    if (level < meta::kCompressesFrom) set_setting(bucket, proto::BucketSetting::kCompression, {});
-    if (level < meta::kWebsitesFrom) set_setting(bucket, proto::BucketSetting::kWebsite, {});
+    // Whatever level a site reports, it can store the settings that are older than sites.
+    level = std::max(level, meta::kHasSitesFrom);
+    for (const meta::BucketSettingRow& row : meta::bucket_settings()) {
+        if (is_set(setting_in(*bucket, row.kind)) && level < meta::level_of_setting(row.kind))
+            set_setting(bucket, row.kind, {});
+    }
 }
 
 void fit_to_level(Description* description, std::uint32_t level) {

@@ -9,6 +9,7 @@
 #include "base/ascii_case.h"
 #include "base/display_escape.h"
 #include "base/encoding.h"
+#include "meta/view/bucket_settings.h"
 #include "meta/view/feed_values.h"
 #include "s3/auth/built_in_policies.h"
 
@@ -49,6 +50,13 @@ std::string of_rule(const proto::Lifecycle::Rule& rule) {
     out.add(rule.lone_markers(), "lone delete markers go");
     out.add(rule.has_upload_days(), "uploads end after {}d", rule.upload_days());
     return fmt::format("rule {}: {}", base::uri_encode(rule.id(), true), out.joined(", "));
+}
+
+std::string of_rules(const proto::BucketSetting& setting) {
+    Parts out;
+    for (const auto& rule : setting.lifecycle().rules()) out.add(true, "{}", of_rule(rule));
+    for (const auto& rule : setting.cors().rules()) out.add(true, "{}", rule.ShortDebugString());
+    return out.joined("\n");
 }
 
 std::string of_public_access(const proto::PublicAccess& block) {
@@ -117,13 +125,12 @@ std::string setting_text(const proto::BucketSetting& setting) {
         return proto::Encryption::Kind_Name(wanted.kind()) +
                (wanted.key_id().empty() ? "" : " with the key " + wanted.key_id());
     }
-    if (setting.has_website()) return setting.website().ShortDebugString();
-    if (!setting.has_lifecycle() && !setting.has_cors()) return meta::text_of(setting);
-    item_texts::Parts out;
-    for (const auto& rule : setting.lifecycle().rules())
-        out.add(true, "{}", item_texts::of_rule(rule));
-    for (const auto& rule : setting.cors().rules()) out.add(true, "{}", rule.ShortDebugString());
-    return out.joined("\n");
+    if (setting.has_lifecycle() || setting.has_cors()) return item_texts::of_rules(setting);
+    if (!is_set(setting)) return {};
+    // The operator must see all that is consented to, and the audit log shortens a website.
+    if (setting.has_website() || meta::bucket_setting(setting.setting_case()).audit_text == nullptr)
+        return meta::content_of(setting).ShortDebugString();
+    return meta::text_of(setting);
 }
 
 std::string quota_text(const proto::Quota& quota) { return quota.ShortDebugString(); }

@@ -9,6 +9,7 @@
 #include "access/policy.h"
 #include "base/ascii_case.h"
 #include "base/encoding.h"
+#include "meta/view/bucket_settings.h"
 #include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 
@@ -201,12 +202,9 @@ bool is_harmless(const proto::DescribedBucket& bucket, SettingKind kind,
         case BucketSetting::kCompression:
             if (!is_set(wanted)) return !doubts;  // then this site's choice for all buckets holds
             return wanted.compression().mode() != proto::Compression::ALSO_ENCRYPTED;
-        case BucketSetting::kWebsite:  // it serves only what is public anyway
-        case BucketSetting::kTags:
-        case BucketSetting::kCors:
-            return !doubts;
         default:
-            return false;
+            return !doubts &&
+                   meta::bucket_setting(kind).at_second_site == meta::AtSecondSite::kCopied;
     }
 }
 

@@ -47,9 +47,6 @@ struct SyncInputs {
     std::set<std::string> deferred_buckets;
 };
 
-inline constexpr std::string_view kCompressionLeaksLengths =
-    "Encrypted objects would be compressed, so their lengths would tell of their content.";
-
 // What a difference is about: an item, or the part `what` of it.
 struct DifferenceSubject {
     std::string item;

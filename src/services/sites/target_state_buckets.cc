@@ -8,6 +8,7 @@
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/view/bucket_settings.h"
 #include "meta/view/feed_values.h"
 #include "sites/description_check.h"
 #include "sites/description_text.h"
@@ -28,23 +29,6 @@ constexpr std::uint64_t kUsualRetentionDays = 3660;
 
 std::uint64_t days_of(const proto::ObjectLock& lock) {
     return lock.days() + std::uint64_t{lock.years()} * 365;
-}
-
-std::string_view harm_of(SettingKind kind) {
-    switch (kind) {
-        case BucketSetting::kLifecycle:
-            return "These rules would expire objects or delete versions at this site.";
-        case BucketSetting::kEncryption:
-            return "New objects would be encrypted less, or under another key.";
-        case BucketSetting::kAuditReads:
-            return "Reads would not be recorded any more.";
-        case BucketSetting::kCompression:
-            return kCompressionLeaksLengths;
-        case BucketSetting::kPolicy:
-            return "It would open the copy to the public, or to a user of this site's own.";
-        default:
-            return "It could open the copy to the public.";
-    }
 }
 
 // Of a bucket that is the same one at both sites.
@@ -129,10 +113,10 @@ class Follower {
     }
 
     void follow_setting(SettingKind kind) {
-        const DifferenceSubject matter =
-            matter_.part(meta::name_of_setting(static_cast<std::uint32_t>(kind)));
+        const meta::BucketSettingRow& row = meta::bucket_setting(kind);
+        const DifferenceSubject matter = matter_.part(std::string(row.name));
         const BucketSetting wanted = wanted_setting(kind);
-        if (names_others(kind)) {
+        if (row.at_second_site == meta::AtSecondSite::kNotCopied) {
             if (is_set(wanted)) {
                 target_->note(matter,
                               "This setting does not follow. Set it again after a promotion.");
@@ -150,7 +134,7 @@ class Follower {
             const std::string_view doubt =
                 target_->doubts(id_) ? kFirstSiteRolledBack : kUndoesOwnChange;
             if (target_->has_consent(
-                    matter, is_by_doubt ? doubt : harm_of(kind),
+                    matter, is_by_doubt ? doubt : row.harm,
                     {setting_text(part), setting_text(wanted), wanted.SerializeAsString()})) {
                 part = wanted;
             }

@@ -6,6 +6,7 @@
 #include "meta/schema/cluster_settings.h"
 #include "meta/schema/limits.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/view/bucket_settings.h"
 #include "meta/view/compression.h"
 #include "sites/description_text.h"
 #include "sites/target_state.h"
@@ -26,8 +27,9 @@ void follow_compression(TargetState* target) {
     const proto::Compression::Mode wanted = target->at.wanted.cluster.settings().compression();
     proto::ClusterSettings& next = *target->description.cluster.mutable_settings();
     if (next.compression() == wanted) return;
+    const std::string_view harm = meta::bucket_setting(proto::BucketSetting::kCompression).harm;
     const std::string why = wanted == proto::Compression::ALSO_ENCRYPTED
-                                ? fmt::format("{} {}", kCompressionLeaksLengths, kHoldsForAll)
+                                ? fmt::format("{} {}", harm, kHoldsForAll)
                                 : std::string(kHoldsForAll);
     const Proposal proposal{std::string(meta::name_of_compression(next.compression())),
                             std::string(meta::name_of_compression(wanted))};
