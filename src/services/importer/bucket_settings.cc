@@ -12,6 +12,7 @@
 #include "importer/source_settings.h"
 #include "meta/schema/level.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/view/bucket_settings.h"
 #include "meta/view/feed_values.h"
 #include "s3/front/bucket_name.h"
 #include "s3/ops/bucket/create_bucket.h"
@@ -201,8 +202,9 @@ class BucketSettingsPlanner {
     Result<void> take(Setting setting) {
         const std::string name = name_of(setting);
         TRY_ASSIGN(const proto::Level level, view_->level());
-        if ((setting.has_website() && level.level() < meta::kWebsitesFrom) ||
-            (setting.has_compression() && level.level() < meta::kCompressesFrom)) {
+        // Below kTransfersFrom the whole import is refused, so no single setting is reported.
+        if (std::max(level.level(), meta::kTransfersFrom) <
+            meta::level_of_setting(setting.setting_case())) {
             lose(name + ": it needs a higher level. Finish the upgrade here, and import again");
             return {};
         }
