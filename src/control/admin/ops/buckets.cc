@@ -11,6 +11,7 @@
 #include "base/encoding.h"
 #include "base/units.h"
 #include "meta/schema/site_versions.h"
+#include "meta/view/bucket_settings.h"
 #include "meta/view/site.h"
 #include "meta/view/site_buckets.h"
 #include "meta/view/usage.h"
@@ -22,21 +23,7 @@ namespace hamster::admin {
 namespace buckets {
 namespace {
 
-using proto::BucketSetting;
-
 constexpr std::size_t kBucketsAtOnce = 1000;
-
-// What is worth telling about a bucket. Every bucket has the rows for public access and ownership.
-constexpr std::pair<BucketSetting::SettingCase, std::string_view> kShownSettings[] = {
-    {BucketSetting::kPolicy, "policy"},
-    {BucketSetting::kLifecycle, "lifecycle"},
-    {BucketSetting::kEncryption, "encryption"},
-    {BucketSetting::kCompression, "compression"},
-    {BucketSetting::kReplication, "replication"},
-    {BucketSetting::kNotifications, "notifications"},
-    {BucketSetting::kWebsite, "website"},
-    {BucketSetting::kCors, "cors"},
-    {BucketSetting::kTags, "tags"}};
 
 base::BucketId id_of(const proto::Bucket& bucket) {
     return base::BucketId::from_bytes(bucket.bucket_id()).value_or(base::BucketId{});
@@ -65,9 +52,10 @@ Result<BucketInfo> describe(const meta::View& view, const proto::Bucket& bucket)
                     .bytes = counters.bytes()};
     const auto owner = base::UserId::from_bytes(bucket.owner()).value_or(base::UserId{});
     TRY_ASSIGN(info.owner, meta::name_of_owner(view, owner));
-    for (const auto& [kind, word] : kShownSettings) {
-        TRY_ASSIGN(const auto setting, view.setting(id_of(bucket), kind));
-        if (setting) info.settings.emplace_back(word);
+    for (const meta::BucketSettingRow& row : meta::bucket_settings()) {
+        if (!row.is_listed) continue;
+        TRY_ASSIGN(const auto setting, view.setting(id_of(bucket), row.kind));
+        if (setting) info.settings.emplace_back(row.name);
     }
     return info;
 }
