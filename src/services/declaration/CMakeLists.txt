@@ -7,5 +7,5 @@ hamster_module(declaration
     DEPS hamster_sites hamster_replication ext_yaml)
 hamster_test(declaration
     SOURCES
-        file_test.cc)
+        bucket_settings_test.cc file_test.cc)
 hamster_fuzz(declaration SOURCE file_fuzz.cc DEPS hamster_declaration)

@@ -4,9 +4,11 @@
 #include "declaration/file_parts.h"
 #include "declaration/yaml_policy.h"
 #include "meta/schema/object_lock.h"
+#include "meta/view/bucket_settings.h"
 #include "s3/ops/bucket/bucket_tagging.h"
 #include "s3/ops/bucket/bucket_website.h"
 #include "s3/ops/tags.h"
+#include "sites/description.h"
 
 namespace hamster::declaration {
 
@@ -15,23 +17,6 @@ namespace file_form {
 namespace {
 
 using proto::BucketSetting;
-
-constexpr std::pair<BucketSetting::SettingCase, std::string_view> kSettingNames[] = {
-    {BucketSetting::kTags, "tags"},
-    {BucketSetting::kCors, "cors"},
-    {BucketSetting::kLifecycle, "lifecycle"},
-    {BucketSetting::kEncryption, "encryption"},
-    {BucketSetting::kPolicy, "policy"},
-    {BucketSetting::kPublicAccess, "block-public-access"},
-    {BucketSetting::kOwnership, "object-ownership"},
-    {BucketSetting::kAcl, "acl"},
-    {BucketSetting::kNotifications, "notifications"},
-    {BucketSetting::kAuditReads, "audit-reads"},
-    {BucketSetting::kReplication, "replication"},
-    {BucketSetting::kReplicas, "accept-replicas"},
-    {BucketSetting::kWebsite, "website"},
-    {BucketSetting::kCompression, "compression"},
-};
 
 void take_bucket_tags(const Value& value, BucketSetting* out, Faults* faults) {
     for (const Value& item : value.items) {
@@ -66,12 +51,21 @@ void take_bucket_policy(const Value& value, const std::string& bucket, BucketSet
               "policy: it can name only arn:aws:s3:::" + bucket + " and the objects in it");
 }
 
-void take_grants(const Value& value, const Form& form, BucketSetting* out, Faults* faults) {
+void check_grants(const Value& value, Faults* faults) {
     for (const Value& item : value.items) {
-        store(item, *form.item, out->mutable_acl()->add_grants());
         if (item.is_good && (item.find("user") == nullptr) == (item.find("group") == nullptr)) {
             add_fault(faults, item.line, "acl: a grant needs either `user` or `group`");
         }
+    }
+}
+
+// {} or one switch that is off looks like less than it is.
+void check_public_access(const Value& value, const Form& form, Faults* faults) {
+    if (value.is_good && !value.is_word && value.items.size() < form.fields.size() &&
+        std::ranges::none_of(value.items, [](const Value& one) { return one.number != 0; })) {
+        add_fault(faults, value.line,
+                  "block-public-access: this would switch all four off. Name those that "
+                  "are on, or write false");
     }
 }
 
@@ -86,18 +80,19 @@ void take_website(const Value& value, const Form& form, proto::Website* out, Fau
     }
 }
 
-// Without a row, public access is blocked, and most other things are off.
-std::uint64_t word_without_row(BucketSetting::SettingCase kind) {
-    if (kind == BucketSetting::kCompression) return kAsTheCluster;
-    return kind == BucketSetting::kPublicAccess ? 1 : 0;
-}
-
+// A setting that has no case here, or in value_of_setting(), is converted by its form alone.
 BucketSetting setting_from(const Value& value, BucketSetting::SettingCase kind,
                            const std::string& bucket, Faults* faults) {
     const Form& form = form_in("buckets").at(value.name);
     BucketSetting out;
-    if (value.is_word && value.number == word_without_row(kind)) return out;
+    if (value.is_word && value.number == form.word_if_unset) return out;
+    if (form.kind == Form::kList && value.items.empty()) return out;
     switch (kind) {
+        case BucketSetting::kCors:
+        case BucketSetting::kLifecycle:
+        case BucketSetting::kNotifications:
+        case BucketSetting::kReplication:
+            return rules_in(value, kind, bucket, faults);
         case BucketSetting::kTags:
             take_bucket_tags(value, &out, faults);
             break;
@@ -108,59 +103,27 @@ BucketSetting setting_from(const Value& value, BucketSetting::SettingCase kind,
             take_bucket_policy(value, bucket, &out, faults);
             break;
         case BucketSetting::kPublicAccess:
-            store(value, form, out.mutable_public_access());
-            // {} or one switch that is off looks like less than it is.
-            if (value.is_good && !value.is_word && value.items.size() < form.fields.size() &&
-                std::ranges::none_of(value.items,
-                                     [](const Value& one) { return one.number != 0; })) {
-                add_fault(faults, value.line,
-                          "block-public-access: this would switch all four off. Name those that "
-                          "are on, or write false");
-            }
-            break;
-        case BucketSetting::kOwnership:
-            out.mutable_ownership()->set_rule(static_cast<proto::Ownership::Rule>(value.number));
+            store_setting(value, form, out.mutable_public_access());
+            check_public_access(value, form, faults);
             break;
         case BucketSetting::kAcl:
-            take_grants(value, form, &out, faults);
-            break;
-        case BucketSetting::kAuditReads:
-            out.mutable_audit_reads();
-            break;
-        case BucketSetting::kReplicas:
-            store(value, form, out.mutable_replicas());
+            store_setting(value, form, out.mutable_acl());
+            check_grants(value, faults);
             break;
         case BucketSetting::kWebsite:
             take_website(value, form, out.mutable_website(), faults);
             break;
-        case BucketSetting::kCompression:
-            out.mutable_compression()->set_mode(
-                static_cast<proto::Compression::Mode>(value.number));
-            break;
         default:
-            return rules_in(value, kind, bucket, faults);
+            store_setting(value, form, meta::mutable_content_of(&out, kind));
     }
     return out;
 }
 
-Value value_of_setting(const BucketSetting& setting, BucketSetting::SettingCase kind,
-                       const Form& form) {
+Value value_of_setting(const BucketSetting& setting, const Form& form) {
     Value out;
     switch (setting.setting_case()) {
         case BucketSetting::SETTING_NOT_SET:
-            return word(word_without_row(kind));
-        case BucketSetting::kPolicy:
-            return {.text = setting.policy().document()};
-        case BucketSetting::kOwnership:
-            return word(static_cast<std::uint64_t>(setting.ownership().rule()));
-        case BucketSetting::kAuditReads:
-            return word(1);
-        case BucketSetting::kReplicas:
-            return shown(setting.replicas(), form);
-        case BucketSetting::kWebsite:
-            return shown(setting.website(), form);
-        case BucketSetting::kCompression:
-            return word(static_cast<std::uint64_t>(setting.compression().mode()));
+            return word(form.word_if_unset);
         case BucketSetting::kEncryption:
             out = shown(setting.encryption(), form);
             if (setting.encryption().kind() == proto::Encryption::KMS && out.find("key") == nullptr)
@@ -174,8 +137,12 @@ Value value_of_setting(const BucketSetting& setting, BucketSetting::SettingCase 
             for (const proto::Pair& tag : setting.tags().tags())
                 out.put_text(tag.name(), tag.value());
             break;
+        case BucketSetting::kReplication:
+            out = value_of_replication(setting.replication(), form);
+            break;
         default:
-            out = value_of_rules(setting, form);
+            out = shown_setting(meta::content_of(setting), form);
+            if (form.kind != Form::kList) return out;
     }
     return out.items.empty() ? word(0) : out;
 }
@@ -200,8 +167,8 @@ DeclaredBucket bucket_in(const Value& value, Faults* faults) {
         if (folders->number != 0) out.public_folders->emplace_back();
         for (const Value& folder : folders->items) out.public_folders->push_back(folder.text);
     }
-    for (const auto& [kind, name] : kSettingNames) {
-        const Value* const setting = value.find(name);
+    for (const sites::SettingKind kind : sites::setting_kinds()) {
+        const Value* const setting = value.find(meta::bucket_setting(kind).name_in_file);
         if (setting != nullptr)
             out.settings[kind] = {setting->line, setting_from(*setting, kind, out.name, faults)};
     }
@@ -226,10 +193,10 @@ Value value_of(const DeclaredBucket& bucket) {
             folders.items.push_back({.text = folder});
         if (std::ranges::count(*bucket.public_folders, "") > 0) out.put_switch("public", true);
     }
-    for (const auto& [kind, name] : kSettingNames) {
-        const auto found = bucket.settings.find(kind);
-        if (found != bucket.settings.end())
-            out.put(name, value_of_setting(found->second.value, kind, form.at(name)));
+    for (const meta::BucketSettingRow& row : meta::bucket_settings()) {
+        const auto found = bucket.settings.find(row.kind);
+        if (found == bucket.settings.end()) continue;
+        out.put(row.name_in_file, value_of_setting(found->second.value, form.at(row.name_in_file)));
     }
     return out;
 }

@@ -10,10 +10,11 @@ namespace hamster::declaration::file_form {
 DeclaredBucket bucket_in(const Value& value, Faults* faults);
 Value value_of(const DeclaredBucket& bucket);
 
-// `value` is the list of rules of this kind. They have passed through S3's parser.
+// `value` is a list of CORS, lifecycle, notification or replication rules, and is not empty. The
+// result has passed through S3's parser.
 proto::BucketSetting rules_in(const Value& value, proto::BucketSetting::SettingCase kind,
                               const std::string& bucket, Faults* faults);
-Value value_of_rules(const proto::BucketSetting& setting, const Form& form);
+Value value_of_replication(const proto::Replication& replication, const Form& form);
 
 std::vector<DeclaredEntity> entities_in(const Value& file, Faults* faults);
 void put_entities(const std::vector<DeclaredEntity>& entities, Value* file);

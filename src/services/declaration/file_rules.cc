@@ -115,7 +115,6 @@ proto::Replication replication_in(const Value& list, const std::string& bucket, 
 BucketSetting rules_in(const Value& value, BucketSetting::SettingCase kind,
                        const std::string& bucket, Faults* faults) {
     BucketSetting out;
-    if (value.items.empty()) return out;
     const auto as_it_is = [](const Value&, auto*) {};
     if (kind == BucketSetting::kCors) {
         *out.mutable_cors() = checked_rules<proto::Cors>(value, faults, as_it_is);
@@ -136,22 +135,15 @@ BucketSetting rules_in(const Value& value, BucketSetting::SettingCase kind,
     return out;
 }
 
-Value value_of_rules(const BucketSetting& setting, const Form& form) {
+Value value_of_replication(const proto::Replication& replication, const Form& form) {
     Value out;
-    const auto add = [&](const google::protobuf::Message& rule) {
-        out.items.push_back(shown(rule, *form.item));
-    };
-    for (const auto& rule : setting.cors().rules()) add(rule);
-    for (const auto& rule : setting.lifecycle().rules()) add(rule);
-    for (const auto& rule : setting.notifications().rules()) add(rule);
-    for (const auto& grant : setting.acl().grants()) add(grant);
-    for (proto::Replication::Rule rule : setting.replication().rules()) {
+    for (proto::Replication::Rule rule : replication.rules()) {
         if (rule.pairing() != 0) continue;
         // Without one it has 0. Rules of the first form never overlap, so any will do.
         rule.set_priority(rule.priority());
         if (rule.form() == ExpiryRule::PREFIX || rule.priority() == out.items.size())
             rule.clear_priority();
-        add(rule);
+        out.items.push_back(shown(rule, *form.item));
     }
     return out;
 }

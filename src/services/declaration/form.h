@@ -59,6 +59,8 @@ struct Form {
     std::string (*validation_error_of)(const std::string& text) = nullptr;
     access::PolicyKind policy = access::PolicyKind::kIdentity;
     bool keeps_empty = false;  // an empty text means something else than none
+    // Of a bucket setting: the index of the word that stands for a bucket without it.
+    std::uint64_t word_if_unset = 0;
 
     [[nodiscard]] const Field* find(std::string_view name) const;  // null: there is none
     [[nodiscard]] const Form& at(std::string_view name) const;
@@ -66,8 +68,6 @@ struct Form {
     [[nodiscard]] bool takes_bare_names() const;
 };
 const Form& form_of_file();
-// The word for the compression of a bucket that has none of its own.
-inline constexpr std::uint64_t kAsTheCluster = proto::Compression::Mode_ARRAYSIZE;
 
 // The content at one position of a file, independent of how it was spelled.
 struct Value {
@@ -111,5 +111,10 @@ using Named = std::map<int, std::uint32_t>;
 Named store(const Value& value, const Form& form, google::protobuf::Message* message);
 Value shown(const google::protobuf::Message& message, const Form& form,
             const Named* named = nullptr);
+
+// The same for the message of a bucket setting. A map of fields describes the whole message, and
+// any other form its first field. A message without fields is a switch that is on.
+void store_setting(const Value& value, const Form& form, google::protobuf::Message* message);
+Value shown_setting(const google::protobuf::Message& message, const Form& form);
 
 }  // namespace hamster::declaration::file_form

@@ -138,4 +138,20 @@ Value shown(const Message& message, const Form& form, const Named* named) {
     return out;
 }
 
+void store_setting(const Value& value, const Form& form, Message* message) {
+    const auto& schema = *message->GetDescriptor();
+    if (form.kind == Form::kFields) {
+        store(value, form, message);
+    } else if (schema.field_count() > 0) {
+        store_field(value, {{}, &form, {}, {}}, schema.field(0), message);
+    }
+}
+
+Value shown_setting(const Message& message, const Form& form) {
+    const auto& schema = *message.GetDescriptor();
+    if (form.kind == Form::kFields) return shown(message, form);
+    if (schema.field_count() == 0) return word(1);
+    return shown_field(message, {{}, &form, {}, {}}, schema.field(0));
+}
+
 }  // namespace hamster::declaration::file_form

@@ -9,6 +9,7 @@
 #include "meta/schema/limits.h"
 #include "meta/schema/object_lock.h"
 #include "meta/schema/retention_limit.h"
+#include "meta/view/bucket_settings.h"
 #include "replication/accepted.h"
 #include "s3/front/bucket_name.h"
 #include "s3/ops/encryption.h"
@@ -135,9 +136,11 @@ constexpr Form kFeedAge{.kind = Form::kSpan,
 constexpr Form kOrigin = text_that_is(origin);
 constexpr Form kOrigins{
     .kind = Form::kList, .words = kNone, .item = &kOrigin, .most = meta::kMaxCorsOrigins};
+// The word for the compression of a bucket that has none of its own.
+constexpr std::uint64_t kAsTheCluster = proto::Compression::Mode_ARRAYSIZE;
 constexpr std::string_view kCompressions[] = {"false", "true", "also-encrypted", "default"};
 constexpr Form kCompression{.words = std::span(kCompressions).first(kAsTheCluster)};
-constexpr Form kBucketCompression{.words = kCompressions};
+constexpr Form kBucketCompression{.words = kCompressions, .word_if_unset = kAsTheCluster};
 static_assert(kCompressions[kAsTheCluster] == "default");
 constexpr Field kSettingsFields[] = {
     {"default-object-ownership", &kOwnership, "new_buckets", "What new buckets begin with."},
@@ -280,7 +283,9 @@ constexpr Field kBlockFields[] = {
     {"block-policy", &kSwitch, "blocks_policy", "A new public policy is refused."},
     {"restrict-bucket", &kSwitch, "restricts_bucket", "A public policy does not count."},
 };
-constexpr Form kBlock = map_of(kBlockFields, kTruths);
+// A bucket without this setting blocks everything.
+constexpr Form kBlock{
+    .kind = Form::kFields, .words = kTruths, .fields = kBlockFields, .word_if_unset = 1};
 
 constexpr std::string_view kGrantees[] = {"", "everybody", "signers"};
 constexpr std::string_view kPermissions[] = {"",         "read",      "write",
@@ -303,30 +308,43 @@ constexpr Form kBucketPolicy{.kind = Form::kPolicy,
                              .words = kNone,
                              .most = access::kMostOfBucketPolicy,
                              .policy = access::PolicyKind::kBucket};
-constexpr Field kBucketFields[] = {
-    {"owner", &kName, "", "A user, or root."},
-    {"region", &kName, "", "The region that clients are told."},
-    {"versioning", &kVersioning, "", "Old versions are kept."},
-    {"lock", &kLock, "", "Object Lock, with or without a default retention. It is for good."},
-    {"quota", &kQuota, "", "The limits of the bucket."},
-    {"encryption", &kEncryption, "", "Of new objects that ask for none. true is SSE-S3."},
-    {"compression", &kBucketCompression, "", "Of new objects. default: as in `settings`."},
-    {"public", &kFolders, "", "Folders whose objects everybody may read. true: all objects."},
-    {"policy", &kBucketPolicy, "", "The bucket policy."},
-    {"block-public-access", &kBlock, "", "All four of S3's switches, or those that are on."},
-    {"object-ownership", &kOwnership, "", "Who owns new objects, and whether ACLs count."},
-    {"acl", &kAcl, "", "The grants of the bucket's ACL."},
-    {"tags", &kTags, "", "The tags of the bucket."},
-    {"cors", &kCors, "", "Which web pages may use the bucket."},
-    {"website", &kWebsite, "", "How it is served as a website. It makes nothing public."},
-    {"lifecycle", &kLifecycle, "", "What expires, and when."},
-    {"notifications", &kNotify, "", "Which events go to which webhook."},
-    {"audit-reads", &kSwitch, "", "The audit export gets a record of each read."},
-    {"replication", &kReplication, "", "What is copied to which remote."},
-    {"accept-replicas", &kReplicas, "", "Another Hamster may replicate to this bucket."},
-};
-constexpr Form kBucket = map_of(kBucketFields);
-constexpr Form kBuckets = names_of(kBucket, bucket_name);
+
+// The table of bucket settings has the name. See store_setting() for what the form may be.
+Field setting(proto::BucketSetting::SettingCase kind, const Form& form, std::string_view help) {
+    return {meta::bucket_setting(kind).name_in_file, &form, "", help};
+}
+
+const Form& form_of_buckets() {
+    using Kind = proto::BucketSetting;
+    static const Field kBucketFields[] = {
+        {"owner", &kName, "", "A user, or root."},
+        {"region", &kName, "", "The region that clients are told."},
+        {"versioning", &kVersioning, "", "Old versions are kept."},
+        {"lock", &kLock, "", "Object Lock, with or without a default retention. It is for good."},
+        {"quota", &kQuota, "", "The limits of the bucket."},
+        setting(Kind::kEncryption, kEncryption,
+                "Of new objects that ask for none. true is SSE-S3."),
+        setting(Kind::kCompression, kBucketCompression,
+                "Of new objects. default: as in `settings`."),
+        {"public", &kFolders, "", "Folders whose objects everybody may read. true: all objects."},
+        setting(Kind::kPolicy, kBucketPolicy, "The bucket policy."),
+        setting(Kind::kPublicAccess, kBlock, "All four of S3's switches, or those that are on."),
+        setting(Kind::kOwnership, kOwnership, "Who owns new objects, and whether ACLs count."),
+        setting(Kind::kAcl, kAcl, "The grants of the bucket's ACL."),
+        setting(Kind::kTags, kTags, "The tags of the bucket."),
+        setting(Kind::kCors, kCors, "Which web pages may use the bucket."),
+        setting(Kind::kWebsite, kWebsite,
+                "How it is served as a website. It makes nothing public."),
+        setting(Kind::kLifecycle, kLifecycle, "What expires, and when."),
+        setting(Kind::kNotifications, kNotify, "Which events go to which webhook."),
+        setting(Kind::kAuditReads, kSwitch, "The audit export gets a record of each read."),
+        setting(Kind::kReplication, kReplication, "What is copied to which remote."),
+        setting(Kind::kReplicas, kReplicas, "Another Hamster may replicate to this bucket."),
+    };
+    static const Form kBucket = map_of(kBucketFields);
+    static const Form kBuckets = names_of(kBucket, bucket_name);
+    return kBuckets;
+}
 
 // Identities. The bounds are those of IAM.
 
@@ -459,23 +477,26 @@ constexpr Field kRemoteFields[] = {
 constexpr Form kRemote = map_of(kRemoteFields);
 constexpr Form kRemotes = names_of(kRemote, target_name);
 
-constexpr Field kFileFields[] = {
-    {"settings", &kSettings, "", "What holds for the whole cluster."},
-    {"master-keys", &kMasterKeys, "", "Master keys for SSE-KMS, by name."},
-    {"buckets", &kBuckets, "", "Buckets, by name."},
-    {"policies", &kPolicies, "", "Policies for users, groups and roles, by name."},
-    {"groups", &kGroups, "", "Groups, by name. Each user names its groups."},
-    {"users", &kUsers, "", "Users, by name."},
-    {"roles", &kRoles, "", "Roles, by name."},
-    {"providers", &kProviders, "", "OpenID providers, by the URL of the issuer."},
-    {"webhooks", &kWebhooks, "", "Receivers of events, by name."},
-    {"remotes", &kRemotes, "", "Other stores to replicate to, by name."},
-};
-constexpr Form kFile = map_of(kFileFields);
+const Form& form_of_sections() {
+    static const Field kFileFields[] = {
+        {"settings", &kSettings, "", "What holds for the whole cluster."},
+        {"master-keys", &kMasterKeys, "", "Master keys for SSE-KMS, by name."},
+        {"buckets", &form_of_buckets(), "", "Buckets, by name."},
+        {"policies", &kPolicies, "", "Policies for users, groups and roles, by name."},
+        {"groups", &kGroups, "", "Groups, by name. Each user names its groups."},
+        {"users", &kUsers, "", "Users, by name."},
+        {"roles", &kRoles, "", "Roles, by name."},
+        {"providers", &kProviders, "", "OpenID providers, by the URL of the issuer."},
+        {"webhooks", &kWebhooks, "", "Receivers of events, by name."},
+        {"remotes", &kRemotes, "", "Other stores to replicate to, by name."},
+    };
+    static const Form kFile = map_of(kFileFields);
+    return kFile;
+}
 
 }  // namespace
 }  // namespace table
 
-const Form& form_of_file() { return table::kFile; }
+const Form& form_of_file() { return table::form_of_sections(); }
 
 }  // namespace hamster::declaration::file_form
