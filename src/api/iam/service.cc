@@ -181,9 +181,8 @@ Task<Outcome<Service::Done>> Service::run(const s3::VerifiedQuery* query,
 Task<Outcome<WebToken>> Service::verified_token(const s3::VerifiedQuery* query) {
     CO_TRY_ASSIGN(WebToken token,
                   parse_web_token(query->head().param("WebIdentityToken").value_or("")));
-    auto view = co_await context_->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(Entity provider, provider_of(*view, token));
+    CO_TRY_ASSIGN(auto view, co_await context_->metadata->view());
+    CO_TRY_ASSIGN(Entity provider, provider_of(view, token));
     CO_TRY(co_await providers_.verify(&token, std::move(provider)));
     co_return token;
 }

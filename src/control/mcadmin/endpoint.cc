@@ -74,8 +74,7 @@ ReplyTask run_signed(Call* call, const Route* route) {
     s3::EndpointRequest::Work work{logged_name_of(*route)};
     CO_TRY(co_await call->visit->enter(&call->who(), call->head, std::move(work)));
     CO_TRY(check_route_parameters(*route, *call->head));
-    auto body = co_await call->visit->read_body(admin::kMaxBodyBytes);
-    CO_TRY_ASSIGN(call->body, body);
+    CO_TRY_ASSIGN(call->body, co_await call->visit->read_body(admin::kMaxBodyBytes));
     if (call->head->header("x-amz-content-sha256") != s3::sha256_hex(call->body)) {
         co_return s3::refuse(s3::ErrorCode::kXAmzContentSha256Mismatch,
                              "x-amz-content-sha256 must be the SHA-256 of the body.");

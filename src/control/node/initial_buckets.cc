@@ -83,9 +83,8 @@ Task<Result<void>> InitialBuckets::make_all() {
 
 Task<Result<void>> InitialBuckets::make_of_folders() {
     if (folders_.empty()) co_return Result<void>{};
-    auto view = co_await metadata_->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(const proto::ClusterSettings settings, view->settings());
+    CO_TRY_ASSIGN(auto view, co_await metadata_->view());
+    CO_TRY_ASSIGN(const proto::ClusterSettings settings, view.settings());
     for (; settings.has_folders_as_buckets() && !folders_.empty(); folders_.pop_back()) {
         CO_TRY_ASSIGN(const bool exists, co_await make(folders_.back().bucket));
         staying_.insert(folders_.back().path);
@@ -101,15 +100,14 @@ Task<Result<void>> InitialBuckets::make_of_folders() {
 
 Task<Result<bool>> InitialBuckets::make(std::string name) {
     if (const auto known = metadata_->here().bucket(name); known && *known) co_return true;
-    auto view = co_await metadata_->view();
-    CO_TRY(view);
+    CO_TRY_ASSIGN(auto view, co_await metadata_->view());
     // The declaration makes it, with its owner and its lock.
-    if (is_declared_bucket(*options_, *view, name)) co_return true;
+    if (is_declared_bucket(*options_, view, name)) co_return true;
     std::array<std::byte, 16> random{};
     control_->random.fill(random);
     const base::BucketId id{base::uuid_v7(metadata_->stamp_now(), random)};
     CO_TRY_ASSIGN(proto::Command command,
-                  s3::ops::plan_bucket_of_root(*view, name, options_->s3.region, id));
+                  s3::ops::plan_bucket_of_root(view, name, options_->s3.region, id));
     CO_TRY_ASSIGN(const proto::Answer answer, co_await metadata_->propose(std::move(command)));
     if (answer.status() == proto::Answer::OK) {
         LOG_INFO("node", "made the bucket {}", name);

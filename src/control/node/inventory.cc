@@ -69,9 +69,8 @@ std::string inventory_head(const runtime::Inode& inode) {
 // A torn file fails its checksum, and counts as absent.
 Task<Result<void>> write_inventory_file(runtime::Disk* disk, std::string path, std::string lines) {
     CO_TRY_ASSIGN(const auto file, co_await disk->open(path, runtime::Disk::Mode::kCreate));
-    const auto inode = co_await disk->inode(path);
-    CO_TRY(inode);
-    const std::string content = base::with_checksum(inventory_head(*inode) + lines);
+    CO_TRY_ASSIGN(const auto inode, co_await disk->inode(path));
+    const std::string content = base::with_checksum(inventory_head(inode) + lines);
     std::vector<base::Bytes> pieces{base::as_bytes(content)};
     auto done = co_await file->write(0, std::move(pieces));
     if (done) done = co_await file->sync();

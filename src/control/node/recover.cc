@@ -70,8 +70,8 @@ Task<Result<Draft>> draft_of(meta::Rescue rescue, meta::GroupOptions group) {
     const meta::StartingPoint& origin = rescue.origin;
     Draft draft{{}, origin.at, origin.members, {}};
     if (origin.kind == meta::StartingPoint::Kind::kCheckpoint) {
-        auto nodes = co_await meta::nodes_in_checkpoint(origin.disk, origin.path, group.cluster);
-        CO_TRY_ASSIGN(draft.nodes, nodes);
+        CO_TRY_ASSIGN(draft.nodes,
+                      co_await meta::nodes_in_checkpoint(origin.disk, origin.path, group.cluster));
     }
     if (!rescue.is_complete && !draft.nodes.empty() && !draft.nodes.contains(group.self)) {
         co_return fail(Code::kPrecondition,

@@ -17,13 +17,12 @@ namespace {
 // `confirm-move` there. So this records the move, which makes its senders check at once which
 // versions it has.
 jobs::Step note_copied_receiver(const transfer::Context* context) {
-    const auto view = co_await context->metadata->view();
-    CO_TRY(view);
+    CO_TRY_ASSIGN(const auto view, co_await context->metadata->view());
     CO_TRY_ASSIGN(const auto senders,
-                  meta::fencing_tokens_of_kind(*view, meta::kReceivedFencingToken));
+                  meta::fencing_tokens_of_kind(view, meta::kReceivedFencingToken));
     if (senders.empty() || !jobs::is_egress_closed(context->egress_gate))
         co_return jobs::Next::done();
-    CO_TRY_ASSIGN(auto move, meta::put_move_fencing_token(*view, context->world->random.next()));
+    CO_TRY_ASSIGN(auto move, meta::put_move_fencing_token(view, context->world->random.next()));
     CO_TRY(co_await context->metadata->propose(std::move(move)));
     co_return jobs::Next::done();
 }

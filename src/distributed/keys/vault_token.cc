@@ -61,10 +61,9 @@ Task<void> VaultToken::keep(runtime::World* world) {
 }
 
 Task<Result<bool>> VaultToken::read_token(runtime::World* world) {
-    auto token = co_await api_->token(world);
-    CO_TRY(token);
-    if (*token == token_) co_return false;
-    token_ = std::move(*token);
+    CO_TRY_ASSIGN(auto token, co_await api_->token(world));
+    if (token == token_) co_return false;
+    token_ = std::move(token);
     lease_.emplace(!api_->settings().token_file.empty(), steady_seconds(&world->clock));
     counts_uses_ = is_hidden_ = false;
     co_return true;

@@ -64,16 +64,15 @@ void DataPath::start(Repair* repair) {
 }
 
 Task<Result<void>> DataPath::renew_layout() {
-    auto read = co_await layout_.read();
-    CO_TRY(read);
+    CO_TRY_ASSIGN(auto read, co_await layout_.read());
     const auto cached = layout_.cached();
-    if (cached && cached->version() < (*read)->version()) {
+    if (cached && cached->version() < read->version()) {
         base::reached("objects.stale-layout-after-forming");
     }
     layout_.age();
     auto used = co_await layout_.current();  // the old one, while somebody else renews it
     CO_TRY(used);
-    if ((*used)->version() >= (*read)->version()) co_return Result<void>{};
+    if ((*used)->version() >= read->version()) co_return Result<void>{};
     co_return fail(Code::kUnavailable, "it is being read");
 }
 

@@ -216,10 +216,9 @@ Task<Result<std::string>> opened_in_steps(std::string stored, std::size_t step) 
     CO_TRY_ASSIGN(const auto reader, reader_of(stored, kEncrypted, step));
     std::string all;
     while (true) {
-        auto next = co_await reader->next();
-        CO_TRY(next);
-        if (next->empty()) co_return all;
-        all += base::as_text(next->bytes());
+        CO_TRY_ASSIGN(auto next, co_await reader->next());
+        if (next.empty()) co_return all;
+        all += base::as_text(next.bytes());
     }
 }
 Task<void> open_in_all_steps() {

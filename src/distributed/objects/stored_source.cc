@@ -9,8 +9,7 @@ runtime::Task<Result<std::size_t>> StoredSource::read(base::MutableBytes out) {
     std::size_t filled = 0;
     while (filled < out.size() && left_ > 0) {
         if (at_ == piece_.size()) {
-            auto next = co_await reader_->next();
-            CO_TRY_ASSIGN(piece_, next);
+            CO_TRY_ASSIGN(piece_, co_await reader_->next());
             at_ = 0;
             if (piece_.empty()) co_return fail(Code::kCorrupt, "a body ends too early");
         }

@@ -202,8 +202,7 @@ runtime::Task<Result<void>> Log::recover(std::optional<Tail> base) {
         CO_TRY(read);
         while (opened_terms_.last().index.value + 1 < end) opened_terms_.append(durable_.term);
     }
-    auto read = co_await this->read({next}, {wal_->next()}, note);
-    CO_TRY(read);
+    CO_TRY(co_await this->read({next}, {wal_->next()}, note));
     tail_ = durable_;
     co_await log_hashes_->load();
     co_return Result<void>{};

@@ -441,8 +441,7 @@ Task<Result<void>> OrphanScan::remove_unneeded(std::vector<Suspect> suspects) {
         }
         return still;
     };
-    auto read = co_await kv::read(&context_->control->pool, work);
-    CO_TRY_ASSIGN(auto going, read);
+    CO_TRY_ASSIGN(auto going, co_await kv::read(&context_->control->pool, work));
     std::erase_if(going, [this, keeps = keeps_orphans()](const Suspect& one) {
         return one.fate == Fate::kExtra ? context_->is_read(one.shard.id.blob) : keeps;
     });

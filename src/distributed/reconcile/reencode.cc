@@ -250,8 +250,7 @@ Task<Result<std::vector<meta::BlobEntry>>> Reencoder::next(meta::View view, prot
         CO_TRY_ASSIGN(const bool is_own, is_mine(&members, places));
         if (is_own && may_have_work(context_->options->census, cursor->partition, wanted)) {
             auto work = [&] { return view.blobs_of(cursor->partition, cursor->after, room); };
-            auto read = co_await kv::read(&context_->control->pool, work);
-            CO_TRY_ASSIGN(blobs, read);
+            CO_TRY_ASSIGN(blobs, co_await kv::read(&context_->control->pool, work));
         }
         const bool is_last = blobs.size() < room;
         if (!blobs.empty()) cursor->after = blobs.back().id;

@@ -87,8 +87,7 @@ Task<Result<void>> Resealer::reseal_partition(const Keys* keys, std::uint16_t pa
     while (!context_->is_stopping()) {
         const meta::View view = context_->metadata->here();
         auto work = [&] { return view.blobs_of(partition, after, kBodiesAtOnce); };
-        auto read = co_await kv::read(&context_->control->pool, work);
-        CO_TRY_ASSIGN(const auto blobs, read);
+        CO_TRY_ASSIGN(const auto blobs, co_await kv::read(&context_->control->pool, work));
         seen_ += 1 + blobs.size();
         if (seen_ >= kBodiesAtOnce) {  // the loop belongs to others, too
             seen_ = 0;

@@ -221,11 +221,10 @@ Task<bool> Scrubber::is_harmful(ShardId shard) {
 Task<Result<void>> Scrubber::verify(shards::ShardInfo shard) {
     constexpr shards::ReadAhead kInOrder{.neighbours = true};
     for (std::uint32_t i = 0; i < shard.slices && !context_->is_stopping(); ++i) {
-        auto read = co_await context_->shards->read(shard.id, i, kInOrder);
-        CO_TRY(read);
-        bytes_.add(read->size());
-        report_.bytes += read->size();
-        co_await pace(std::max<std::uint64_t>(kLeastRead, read->size()));
+        CO_TRY_ASSIGN(auto read, co_await context_->shards->read(shard.id, i, kInOrder));
+        bytes_.add(read.size());
+        report_.bytes += read.size();
+        co_await pace(std::max<std::uint64_t>(kLeastRead, read.size()));
     }
     co_return Result<void>{};
 }

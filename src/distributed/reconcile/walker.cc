@@ -251,8 +251,7 @@ Task<Result<Walker::Page>> Walker::read_page(const meta::View* view, Rows rows,
         return reads_all ? view->blobs_of(rows.partition, rows.after, rows.limit)
                          : meta::degraded_in(*view, rows.partition, rows.after, rows.limit);
     };
-    auto read = co_await kv::read(&context_->control->pool, work);
-    CO_TRY_ASSIGN(auto entries, read);
+    CO_TRY_ASSIGN(auto entries, co_await kv::read(&context_->control->pool, work));
     context_->compared_rows->add(entries.size());
     page.blobs = entries.size();
     page.is_last = entries.size() < rows.limit;

@@ -54,8 +54,7 @@ struct Attempt {
     Task<Result<void>> send_source() {
         const std::optional<std::uint64_t> size = request->source->size();
         for (std::uint64_t offset = 0; offset != size;) {
-            auto read = co_await request->source->read(offset);
-            CO_TRY_ASSIGN(const base::Bytes piece, read);
+            CO_TRY_ASSIGN(const base::Bytes piece, co_await request->source->read(offset));
             if (size && (piece.empty() || piece.size() > *size - offset)) {
                 co_return fail(Code::kInvalid, "the body has another length than it said");
             }

@@ -82,9 +82,9 @@ Task<Result<std::string>> read_file(Disk* disk, std::string path, std::size_t li
     CO_TRY_ASSIGN(const std::uint64_t size, file->size());
     if (size > limit) co_return fail(Code::kTooLarge, path + " is larger than expected");
     std::string content(size, '\0');
-    auto read = co_await file->read(
-        0, MutableBytes(reinterpret_cast<std::byte*>(content.data()), content.size()));
-    CO_TRY_ASSIGN(const std::size_t n, std::move(read));
+    CO_TRY_ASSIGN(const std::size_t n,
+                  co_await file->read(0, MutableBytes(reinterpret_cast<std::byte*>(content.data()),
+                                                      content.size())));
     content.resize(n);
     co_return content;
 }

@@ -135,15 +135,14 @@ class Importer {
     };
 
     jobs::Step start_run(jobs::Job* job) {
-        const auto view = co_await context_->metadata->view();
-        CO_TRY(view);
-        CO_TRY_ASSIGN(auto row, running_import_in(*view));
+        CO_TRY_ASSIGN(const auto view, co_await context_->metadata->view());
+        CO_TRY_ASSIGN(auto row, running_import_in(view));
         if (!row) co_return jobs::Next::idle();
         if (jobs::is_egress_closed(context_->egress_gate)) co_return jobs::waits_for_egress_gate();
-        auto source = import_source_in(*context_, *view);
+        auto source = import_source_in(*context_, view);
         running_ = std::make_unique<Running>(context_, job, std::move(*row),
                                              source ? std::move(*source) : nullptr);
-        running_->sealed_keys = sealed_keys_in(*view);
+        running_->sealed_keys = sealed_keys_in(view);
         if (!source) running_->run.fail("cannot use the source: " + source.error().context);
         const runtime::Executor& loop = context_->world->executor;
         runtime::spawn(loop, running_->tasks, "note an import", running_->ledger.step_regularly());

@@ -233,9 +233,8 @@ runtime::Task<Result<proto::DescriptionReply>> receive_description(meta::Group* 
             co_return fail(Code::kInvalid, answer.detail());
         }
     }
-    const auto view = co_await metadata->view();
-    CO_TRY(view);
-    co_return reply_to_offer(*view, offer);
+    CO_TRY_ASSIGN(const auto view, co_await metadata->view());
+    co_return reply_to_offer(view, offer);
 }
 
 }  // namespace hamster::sites

@@ -29,12 +29,11 @@ struct Held {
 
 // The read is linearizable, so the receiver cannot hold a later token from this cluster.
 Task<Result<Held>> read_held(const Context* context, std::string name) {
-    const auto view = co_await context->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(proto::Baton baton, meta::fencing_token_named(*view, name));
+    CO_TRY_ASSIGN(const auto view, co_await context->metadata->view());
+    CO_TRY_ASSIGN(proto::Baton baton, meta::fencing_token_named(view, name));
     CO_TRY_ASSIGN(const proto::Baton move,
-                  meta::fencing_token_named(*view, meta::kMoveFencingToken));
-    CO_TRY_ASSIGN(const proto::Recoveries recoveries, view->recoveries());
+                  meta::fencing_token_named(view, meta::kMoveFencingToken));
+    CO_TRY_ASSIGN(const proto::Recoveries recoveries, view.recoveries());
     const std::uint64_t recovery = recoveries.all().empty() ? 0 : recoveries.all().rbegin()->id();
     co_return Held{std::move(baton), recovery ^ move.value()};
 }

@@ -145,9 +145,8 @@ TEST(DiskSet, ADiskThatWasOnlyAwayHasNoOtherHistory) {
 }
 
 Task<Result<void>> read_birth(runtime::Disk* disk, std::uint64_t* born_ns) {
-    const auto inode = co_await disk->inode("disk.birth");
-    CO_TRY(inode);
-    *born_ns = inode->born_ns;
+    CO_TRY_ASSIGN(const auto inode, co_await disk->inode("disk.birth"));
+    *born_ns = inode.born_ns;
     co_return Result<void>{};
 }
 

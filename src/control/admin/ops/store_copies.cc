@@ -25,9 +25,8 @@ constexpr runtime::Micros kMemberConfirmsWithin = std::chrono::seconds(5);
 // last had.
 Task<Result<void>> commit_move(ClusterCall* node) {
     if (node->metadata->level() < meta::kHasSitesFrom) co_return Result<void>{};
-    const auto view = co_await node->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(auto move, meta::put_move_fencing_token(*view, node->control->random.next()));
+    CO_TRY_ASSIGN(const auto view, co_await node->metadata->view());
+    CO_TRY_ASSIGN(auto move, meta::put_move_fencing_token(view, node->control->random.next()));
     // Not through changes(): this command names no caller in the feed, so the operation must get a
     // record of its own.
     CO_TRY(co_await node->metadata->propose(std::move(move)));

@@ -190,10 +190,9 @@ Task<Outcome<PolicyExplanation>> explain_policy(Call* call, PolicyExplainRequest
         if (!request.resource.empty()) question.resource = request.resource;
         co_return explanation_of(s3::explain_draft_alone(question, now_ms), false);
     }
-    auto view = co_await call->context->metadata->view();
-    CO_TRY(view);
-    CO_TRY(confine_to_caller(*call, *view, request, &question));
-    auto explain = [&] { return s3::explain_access(*view, question, now_ms); };
+    CO_TRY_ASSIGN(auto view, co_await call->context->metadata->view());
+    CO_TRY(confine_to_caller(*call, view, request, &question));
+    auto explain = [&] { return s3::explain_access(view, question, now_ms); };
     auto answer = co_await runtime::run_blocking(&call->context->world->pool, explain,
                                                  runtime::WorkKind::kComputes);
     co_return explanation_of(answer, question.hides_user);

@@ -83,9 +83,8 @@ class Asking {
 };
 
 Task<Outcome<proto::Entity>> provider_named(const Call* call, std::string name) {
-    auto view = co_await call->context->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(auto provider, view->entity(proto::Entity::PROVIDER, name));
+    CO_TRY_ASSIGN(auto view, co_await call->context->metadata->view());
+    CO_TRY_ASSIGN(auto provider, view.entity(proto::Entity::PROVIDER, name));
     if (provider && provider->is_approved() && provider->has_sign_in())
         co_return std::move(*provider);
     co_return iam::refuse(kNoSuchProvider,
@@ -278,14 +277,13 @@ Task<Outcome<iam::KeyPair>> assume_first_role(const Call* call, const proto::Ent
 Task<Outcome<SignOnBegun>> begin_sign_on(Call* call, SignOnBeginRequest request) {
     CO_TRY(count_attempt(*call, ""));
     CO_TRY(check_redirect(request.redirect_uri, call->head->header("origin").value_or("")));
-    auto provider = co_await provider_named(call, request.provider);
-    CO_TRY(provider);
+    CO_TRY_ASSIGN(auto provider, co_await provider_named(call, request.provider));
     const Asking asking(call->site->sign_ons);
     CO_TRY(asking.check());
-    CO_TRY_ASSIGN(auto endpoints, co_await discover(call, provider->issuer()));
+    CO_TRY_ASSIGN(auto endpoints, co_await discover(call, provider.issuer()));
     const iam::KeyMaker& keys = call->site->keys;
-    const FlowRecord record{.issuer = provider->issuer(),
-                            .flow = {.client_id = provider->sign_in().client_id(),
+    const FlowRecord record{.issuer = provider.issuer(),
+                            .flow = {.client_id = provider.sign_in().client_id(),
                                      .redirect_uri = std::move(request.redirect_uri),
                                      .state = unguessable(keys),
                                      .nonce = unguessable(keys),
@@ -293,7 +291,7 @@ Task<Outcome<SignOnBegun>> begin_sign_on(Call* call, SignOnBeginRequest request)
                             .proof = unguessable(keys),
                             .ends_ms = call->now_ms() + kLongestFlowMs};
     call->set_cookie(kFlowCookie, boost::json::serialize(admin::to_json(record)));
-    co_return SignOnBegun{authorization_url(endpoints, record.flow, provider->sign_in().scopes()),
+    co_return SignOnBegun{authorization_url(endpoints, record.flow, provider.sign_in().scopes()),
                           record.proof};
 }
 

@@ -75,9 +75,8 @@ s3::Reply config_applied() {
 }
 
 Task<Outcome<bool>> has_webhook(const Call* call, std::string name) {
-    const auto view = co_await call->context->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(const auto target, meta::feed_target(*view, name));
+    CO_TRY_ASSIGN(const auto view, co_await call->context->metadata->view());
+    CO_TRY_ASSIGN(const auto target, meta::feed_target(view, name));
     co_return target.has_value();
 }
 

@@ -19,8 +19,7 @@ namespace {
 
 Task<Result<RemainingDisks>> read_remaining_disk(const DiskOptions* options, std::string path) {
     RemainingDisks found;
-    auto drive = co_await options->drives->open(std::move(path), false);
-    CO_TRY_ASSIGN(found.drive, drive);
+    CO_TRY_ASSIGN(found.drive, co_await options->drives->open(std::move(path), false));
     found.drive->guard(options->hangs_after);
     runtime::Disk* const disk = &found.drive->disk();
     CO_TRY_ASSIGN(auto names, co_await disk->list(""));

@@ -40,9 +40,8 @@ Task<Result<void>> NodeDisks::wait_for_first_layout(objects::DataPath* data_path
 }
 
 Task<Result<proto::Node>> NodeDisks::read_self() {
-    auto view = co_await metadata_->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(std::optional<proto::Node> self, view->node(node_));
+    CO_TRY_ASSIGN(auto view, co_await metadata_->view());
+    CO_TRY_ASSIGN(std::optional<proto::Node> self, view.node(node_));
     if (!self) co_return fail(Code::kUnavailable, "this node is no member of its cluster now");
     co_return *std::move(self);
 }

@@ -13,9 +13,8 @@ Task<Result<void>> copy_index_file(runtime::File* from, runtime::File* to) {
     CO_TRY_ASSIGN(const std::uint64_t size, from->size());
     std::vector<std::byte> buffer(std::min<std::uint64_t>(size, 4 << 20));
     for (std::uint64_t offset = 0; offset < size; offset += buffer.size()) {
-        auto read = co_await from->read(offset, buffer);
-        CO_TRY(read);
-        std::vector<base::Bytes> pieces{base::Bytes(buffer).first(*read)};
+        CO_TRY_ASSIGN(auto read, co_await from->read(offset, buffer));
+        std::vector<base::Bytes> pieces{base::Bytes(buffer).first(read)};
         auto done = co_await to->write(offset, std::move(pieces));
         if (done) done = co_await to->sync();
         CO_TRY(done);

@@ -134,8 +134,8 @@ Task<Result<objects::StoredBody>> copy_body(admin::Backend* node, jobs::Job* job
     meta::BlobEntry old = std::move(*found);
     CO_TRY_ASSIGN(const objects::Shape shape, objects::shape_of(old.blob));
     if (old.blob.has_seal()) {
-        auto seal = co_await seal_for_current(node, sources, old.blob.seal());
-        CO_TRY_ASSIGN(*old.blob.mutable_seal(), seal);
+        CO_TRY_ASSIGN(*old.blob.mutable_seal(),
+                      co_await seal_for_current(node, sources, old.blob.seal()));
     }
     ScatteredReader reader(node->data_path, job, old.id, shape);
     co_await reader.find_shards(sources->former_disks);

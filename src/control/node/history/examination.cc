@@ -49,9 +49,8 @@ class HistoryPass {
     Task<Result<T>> read(Reading<T> reading) {
         if (!job_->goes_on()) co_return fail(Code::kUnavailable, "the node stops");
         job_->advance();
-        const auto view = co_await node_->metadata->view();
-        CO_TRY(view);
-        const auto work = [&] { return reading(*view); };
+        CO_TRY_ASSIGN(const auto view, co_await node_->metadata->view());
+        const auto work = [&] { return reading(view); };
         co_return co_await runtime::run_blocking(&node_->control->pool, work,
                                                  runtime::WorkKind::kReads);
     }

@@ -145,9 +145,8 @@ jobs::Step Histories::step(jobs::Job* job) {
 
 // A history that was announced before the start may lie on a disk that is absent now.
 Task<Result<void>> Histories::recall() {
-    const auto view = co_await node_->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(const auto noted, meta::second_histories(*view));
+    CO_TRY_ASSIGN(const auto view, co_await node_->metadata->view());
+    CO_TRY_ASSIGN(const auto noted, meta::second_histories(view));
     for (const proto::SecondHistory& one : noted) {
         if (one.node_id() != node_->facts.node.view()) continue;
         History& history = histories_.emplace_back(one.disk_id(), "");

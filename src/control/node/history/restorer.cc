@@ -67,9 +67,8 @@ Task<Result<void>> HistoryRestorer::commit(Command command) {
 }
 
 Task<Result<proto::Bucket>> HistoryRestorer::bucket_named(std::string name) {
-    const auto view = co_await node_->metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(auto bucket, view->bucket(name));
+    CO_TRY_ASSIGN(const auto view, co_await node_->metadata->view());
+    CO_TRY_ASSIGN(auto bucket, view.bucket(name));
     if (!bucket) co_return fail(Code::kNotFound, "there is no bucket " + name);
     co_return std::move(*bucket);
 }
@@ -134,10 +133,9 @@ Task<Result<proto::Bucket>> HistoryRestorer::recovery_bucket(proto::Bucket of) {
 }
 
 Task<Result<void>> HistoryRestorer::restore_locks(OtherVersion one, RestorePlan plan) {
-    const auto bucket = co_await bucket_named(one.bucket.name());
-    CO_TRY(bucket);
+    CO_TRY_ASSIGN(const auto bucket, co_await bucket_named(one.bucket.name()));
     const auto about_version = [&](auto* put) {
-        put->set_bucket_id(bucket->bucket_id());
+        put->set_bucket_id(bucket.bucket_id());
         put->set_key(one.key);
         put->set_version_id(std::string(meta::name_of(one.version).view()));
         return put;

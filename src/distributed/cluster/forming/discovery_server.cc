@@ -121,9 +121,8 @@ Task<Result<void>> DiscoveryServer::make_way(proto::Node old, std::string wanted
                                    "another -advertise",
                                    old.name(), old.address()));
     }
-    auto status = co_await controller_->status();
-    CO_TRY(status);
-    CO_TRY(judge_replacement(*status, old));
+    CO_TRY_ASSIGN(auto status, co_await controller_->status());
+    CO_TRY(judge_replacement(status, old));
     LOG_WARN("cluster", "{} at {} has come back empty: a new node is to take its place", old.name(),
              old.address());
     if (old.name() != wanted_name) co_return Result<void>{};

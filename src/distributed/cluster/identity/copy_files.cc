@@ -45,9 +45,8 @@ Task<std::string> read_copy_file(runtime::Disk* disk, std::string_view name) {
 Task<Result<void>> write_birth(runtime::Disk* disk) {
     const std::string temporary = std::string(kBirthFile) + ".tmp";
     CO_TRY_ASSIGN(const auto file, co_await disk->open(temporary, runtime::Disk::Mode::kCreate));
-    const auto inode = co_await disk->inode(temporary);
-    CO_TRY(inode);
-    const std::string content = encode_birth(*inode);
+    CO_TRY_ASSIGN(const auto inode, co_await disk->inode(temporary));
+    const std::string content = encode_birth(inode);
     std::vector<base::Bytes> pieces{base::as_bytes(content)};
     auto done = co_await file->write(0, std::move(pieces));
     if (done) done = co_await file->sync();

@@ -85,9 +85,8 @@ Task<Result<LayoutRows>> LayoutController::read(LiveFrom live_from) {
     auto work = [view, all = rows.geometries, now = rows.profile()] {
         return live_geometries(view, all, now);
     };
-    auto live = co_await runtime::run_blocking(&control_->pool, std::move(work),
-                                               runtime::WorkKind::kBackground);
-    CO_TRY_ASSIGN(rows.live, live);
+    CO_TRY_ASSIGN(rows.live, co_await runtime::run_blocking(&control_->pool, std::move(work),
+                                                            runtime::WorkKind::kBackground));
     co_return rows;
 }
 

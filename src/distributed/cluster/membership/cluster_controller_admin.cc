@@ -292,8 +292,7 @@ Task<Result<ClusterStatus>> ClusterController::status(LiveFrom live_from) {
 Task<Result<void>> ClusterController::judge_stop(Outage outage) {
     const Result<void> judged = cluster::can_stop(facts(), outage);
     CO_TRY(judged);
-    auto read = co_await layout_.read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_.read());
     const ClusterStatus members = members_here();
     std::string why = who_lacks_keys(members, outage.nodes);
     if (why.empty()) why = which_disk_is_out(rows, facts(), outage);

@@ -126,8 +126,7 @@ Task<Result<void>> DiskAdmin::propose(proto::Command command, meta::Group* throu
 }
 
 Task<Result<DrainPlan>> DiskAdmin::drain(DiskId disk, bool agreed, meta::Group* through) {
-    auto read = co_await layout_->read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_->read());
     CO_TRY_ASSIGN(const auto entry, one_of_several(rows, disk));
     CO_TRY_ASSIGN(const DrainPlan plan, plan_disk_drain(rows, disk));
     if (!entry.is_leaving && !entry.is_dead() && rows.places->held.contains(disk)) {
@@ -140,8 +139,7 @@ Task<Result<DrainPlan>> DiskAdmin::drain(DiskId disk, bool agreed, meta::Group* 
 }
 
 Task<Result<void>> DiskAdmin::undrain(DiskId disk, meta::Group* through) {
-    auto read = co_await layout_->read(LiveFrom::kCensus);
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_->read(LiveFrom::kCensus));
     CO_TRY_ASSIGN(const auto entry, rows.disk(disk));
     const proto::Node& node = *rows.find(entry.node);
     if (const proto::Disk* heir = meta::replacement_of(node, entry.disk)) {
@@ -176,8 +174,7 @@ Task<Result<std::string>> DiskAdmin::why_still_needed(DiskId disk) {
 }
 
 Task<Result<void>> DiskAdmin::remove(DiskId disk, meta::Group* through) {
-    auto read = co_await layout_->read(LiveFrom::kCensus);
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_->read(LiveFrom::kCensus));
     CO_TRY_ASSIGN(const auto entry, one_of_several(rows, disk));
     if (std::string why = why_not_empty(rows, entry); !why.empty()) {
         co_return fail(Code::kPrecondition, std::move(why));
@@ -196,8 +193,7 @@ Task<Result<void>> DiskAdmin::remove(DiskId disk, meta::Group* through) {
 
 Task<Result<NodeLoss>> DiskAdmin::remove_lost(DiskId disk, bool agreed, meta::Group* through) {
     CO_TRY_ASSIGN(const auto status, co_await status_());
-    auto read = co_await layout_->read(LiveFrom::kCensus);
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_->read(LiveFrom::kCensus));
     CO_TRY_ASSIGN(const auto entry, one_of_several(rows, disk));
     CO_TRY(judge_lost_disk(status, entry));
     // Else the profile or the spread would become less, and nobody was asked.
@@ -211,8 +207,7 @@ Task<Result<NodeLoss>> DiskAdmin::remove_lost(DiskId disk, bool agreed, meta::Gr
     NodeLoss loss{.slots = rows.slots_on_disk(disk), .blobs = rows.blobs_on_disk(disk)};
     if (!agreed) {
         if (loss.slots > 0 || loss.blobs > 0) co_return loss;
-        auto needed = co_await why_still_needed(disk);
-        CO_TRY_ASSIGN(loss.needed, needed);
+        CO_TRY_ASSIGN(loss.needed, co_await why_still_needed(disk));
         if (!loss.needed.empty()) co_return loss;
     }
     CO_TRY(co_await propose(remove_disk(disk, agreed), through));

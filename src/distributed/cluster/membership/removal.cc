@@ -55,8 +55,7 @@ Task<Result<void>> Removal::wait_until_it_votes_no_more(NodeId node) {
 
 // Whether nothing lies on it. Afterwards nothing can, if it is told to leave.
 Task<Result<void>> Removal::judge_removal(NodeId node, bool* was_leaving) {
-    auto read = co_await layout_->read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_->read());
     const proto::Node* row = rows.find(node);
     if (row == nullptr) co_return fail(Code::kNotFound, "no member has this id");
     *was_leaving = row->leaving();
@@ -146,16 +145,14 @@ Task<Result<NodeLoss>> Removal::remove_lost(NodeId node, bool agreed, meta::Grou
                                    "then remove it without -lost",
                                    name));
     }
-    auto read = co_await layout_->read();
-    CO_TRY_ASSIGN(const LayoutRows rows, read);
+    CO_TRY_ASSIGN(const LayoutRows rows, co_await layout_->read());
     auto why = why_not_given_up(rows, node);
     if (!why.empty()) co_return fail(Code::kPrecondition, std::move(why));
     loss.slots = rows.slots_on(node);
     loss.blobs = rows.blobs.contains(node) ? rows.blobs.at(node) : 0;
     if (rows.is_empty(node)) {
         if (!agreed) {
-            auto needed = co_await why_still_needed(node);
-            CO_TRY_ASSIGN(loss.needed, needed);
+            CO_TRY_ASSIGN(loss.needed, co_await why_still_needed(node));
             if (!loss.needed.empty()) co_return loss;
         }
         CO_TRY(co_await remove_drained(node, true, through));

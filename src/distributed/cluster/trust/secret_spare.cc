@@ -82,18 +82,17 @@ Task<Result<void>> restore_secret(runtime::Disk* disk, std::string name, std::st
 
 Task<Result<std::string>> seal_spare(runtime::Disk* disk, crypto::KeySource* keys, std::string name,
                                      std::string content, std::string spare) {
-    auto inode = co_await disk->inode(name);
-    CO_TRY(inode);
-    const auto entry = spare_entry_of(*inode, spare);
+    CO_TRY_ASSIGN(auto inode, co_await disk->inode(name));
+    const auto entry = spare_entry_of(inode, spare);
     if (entry && entry->content == content) co_return entry->bytes;
     // An operator may have written to it since the node read it.
     CO_TRY_ASSIGN(auto own, co_await runtime::read_file(disk, name, kMostSpareBytes));
     if (own != content) co_return fail(Code::kConflict, name + " has changed");
-    const auto tag = Key256::from_bytes(base::as_bytes(inode->tag));
+    const auto tag = Key256::from_bytes(base::as_bytes(inode.tag));
     const Key256 key = tag ? *tag : keys->key();
     CO_TRY(co_await disk->set_tag(name, std::string(base::as_text(key.bytes()))));
     co_return with_length(
-        crypto::seal(keys, key, base::as_bytes(content), base::as_bytes(spare_context(*inode))));
+        crypto::seal(keys, key, base::as_bytes(content), base::as_bytes(spare_context(inode))));
 }
 
 Task<Result<void>> write_spare_secrets(runtime::Disk* disk, crypto::KeySource* keys,

@@ -119,11 +119,10 @@ class HistoryReader {
                           ? copy_store(origin.path)
                           : make_store(world_, scratch_, options_, origin);
         CO_TRY_ASSIGN(const auto name, co_await std::move(making));
-        auto store = co_await kv::open(world_, scratch_ + "/" + name, options_.store);
-        CO_TRY(store);
-        CO_TRY(co_await verify_store(world_, store->get()));
-        CO_TRY_ASSIGN(const auto is_complete, co_await apply_log(store->get()));
-        co_return HistoryRows{std::move(*store), is_complete || is_empty_};
+        CO_TRY_ASSIGN(auto store, co_await kv::open(world_, scratch_ + "/" + name, options_.store));
+        CO_TRY(co_await verify_store(world_, store.get()));
+        CO_TRY_ASSIGN(const auto is_complete, co_await apply_log(store.get()));
+        co_return HistoryRows{std::move(store), is_complete || is_empty_};
     }
 
     // Answers whether the log could be read to its end.

@@ -59,10 +59,9 @@ Task<Result<void>> judge_log(raft::Log* log, const StartingPoint* origin, base::
     const raft::Tail& at = origin->at;
     const raft::LogIndex first = log->first_index();
     const raft::LogIndex last = log->last_index();
-    auto members = co_await members_at_log_end(log, at.index, origin->members);
-    CO_TRY(members);
+    CO_TRY_ASSIGN(auto members, co_await members_at_log_end(log, at.index, origin->members));
     const bool is_empty = first > last;  // it says nothing about who votes
-    if (!is_empty && !members->is_lone_voter(self)) {
+    if (!is_empty && !members.is_lone_voter(self)) {
         co_return fail(Code::kPrecondition,
                        "other nodes vote too, and have the metadata: this node gets it from them "
                        "when it starts");
@@ -122,8 +121,7 @@ Task<Result<raft::Members>> members_at_log_end(raft::Log* log, raft::LogIndex at
         return {};
     };
     const raft::LogIndex from{std::max(log->first_index().value, at.value + 1)};
-    auto read = co_await log->read(from, {log->last_index().value + 1}, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await log->read(from, {log->last_index().value + 1}, std::move(visit)));
     co_return members;
 }
 

@@ -91,8 +91,7 @@ Task<Result<std::vector<Entry>>> entries_of_discarded_log(runtime::Disk* disk, s
         at = {{entry.index()}, {entry.term()}, entry.chain()};
         return {};
     };
-    auto read = co_await log->read({applied.index.value + 1}, {last.value + 1}, std::move(note));
-    CO_TRY(read);
+    CO_TRY(co_await log->read({applied.index.value + 1}, {last.value + 1}, std::move(note)));
     auto visit = follow_entries(&at, [&entries](const Entry& entry) -> Result<void> {
         entries.push_back(entry);
         return {};

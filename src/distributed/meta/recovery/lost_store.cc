@@ -31,8 +31,7 @@ Task<Result<void>> apply_up_to_anchor(runtime::World* control, std::string store
         TRY(apply_entry(staging, entry));
         return staging.write_if_large();
     };
-    auto read = co_await log->read({has.value + 1}, {anchor.index.value + 1}, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await log->read({has.value + 1}, {anchor.index.value + 1}, std::move(visit)));
     CO_TRY(staging.write());
     co_return co_await rows->flush();
 }

@@ -75,8 +75,7 @@ Task<Result<InspectedGroup>> read_standing(GroupFiles* files) {
         note(standing, entry);
         return {};
     };
-    auto read = co_await files->log->read(from, {standing.last.index.value + 1}, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await files->log->read(from, {standing.last.index.value + 1}, std::move(visit)));
     co_return standing;
 }
 

@@ -30,14 +30,13 @@ Task<Result<std::string>> store_copies(runtime::World* control, std::string dir,
     const std::string path = dir + "/" + name;
     CO_TRY(
         co_await restore_copies(control, origin.disk, dir_of_checkpoint(origin.path), list, path));
-    auto store = co_await kv::open(control, path, options.store);
-    CO_TRY(store);
-    CO_TRY_ASSIGN(const proto::Applied state, applied(**store));
+    CO_TRY_ASSIGN(auto store, co_await kv::open(control, path, options.store));
+    CO_TRY_ASSIGN(const proto::Applied state, applied(*store));
     const raft::Tail at = origin.rows_at.value_or(origin.at);
     if (state.index() != at.index.value || state.chain() != at.chain) {
         co_return fail(Code::kCorrupt, origin.path + " does not hold what it says");
     }
-    CO_TRY(check_belongs(**store, options));
+    CO_TRY(check_belongs(*store, options));
     co_return name;
 }
 
@@ -72,9 +71,8 @@ Task<Result<std::string>> store_checkpoint(runtime::World* control, std::string 
 Task<Result<std::string>> make_empty_store(runtime::World* control, std::string dir,
                                            GroupOptions options) {
     CO_TRY_ASSIGN(auto name, co_await free_store_name(&control->disk, dir));
-    auto store = co_await kv::open(control, dir + "/" + name, options.store);
-    CO_TRY(store);
-    CO_TRY(co_await (*store)->flush());
+    CO_TRY_ASSIGN(auto store, co_await kv::open(control, dir + "/" + name, options.store));
+    CO_TRY(co_await store->flush());
     co_return name;
 }
 

@@ -58,8 +58,7 @@ Task<Result<std::string>> founded_cluster(raft::Log* log, LogIndex from) {
         }
         return {};
     };
-    auto read = co_await log->read(from, LogIndex{log->last_index().value + 1}, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await log->read(from, LogIndex{log->last_index().value + 1}, std::move(visit)));
     co_return cluster;
 }
 

@@ -120,8 +120,7 @@ Task<Result<void>> write_frames(runtime::World* world, runtime::File* file, Outg
     std::string after;
     for (bool is_last = false; !is_last;) {
         const runtime::Time since = world->clock.now();
-        auto read = co_await reader.read(rows, after);
-        CO_TRY_ASSIGN(const SnapshotPart part, read);
+        CO_TRY_ASSIGN(const SnapshotPart part, co_await reader.read(rows, after));
         if (part.rows().empty()) co_return fail(Code::kCorrupt, "the metadata has lost its rows");
         rows += static_cast<std::uint64_t>(part.rows_size());
         after = part.rows(part.rows_size() - 1).key();

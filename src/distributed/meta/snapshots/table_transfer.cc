@@ -42,8 +42,8 @@ Task<Result<proto::TablePiece>> OutgoingTables::read(std::uint64_t offset) {
                 CO_TRY_ASSIGN(input_, co_await TableInput::open(disk_, path, table.bytes));
                 open_ = &table;
             }
-            auto read = co_await input_.read(offset - begin, kSnapshotPartBytes);
-            CO_TRY_ASSIGN(*piece.mutable_bytes(), read);
+            CO_TRY_ASSIGN(*piece.mutable_bytes(),
+                          co_await input_.read(offset - begin, kSnapshotPartBytes));
         }
         begin += table.bytes;
     }

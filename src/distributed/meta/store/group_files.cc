@@ -53,10 +53,9 @@ Result<raft::Members> members_in(const kv::Store& store, const GroupOptions& opt
 Task<Result<GroupFiles>> open_store(runtime::World* control, std::string dir,
                                     GroupOptions options) {
     GroupFiles opened;
-    auto place = co_await read_store_dir(&control->disk, dir);
-    CO_TRY_ASSIGN(opened.place, place);
-    auto store = co_await kv::open(control, dir + "/" + opened.place.store, options.store);
-    CO_TRY_ASSIGN(opened.store, store);
+    CO_TRY_ASSIGN(opened.place, co_await read_store_dir(&control->disk, dir));
+    CO_TRY_ASSIGN(opened.store,
+                  co_await kv::open(control, dir + "/" + opened.place.store, options.store));
     CO_TRY(check_level(*opened.store, options.level));
     CO_TRY_ASSIGN(opened.state, applied(*opened.store));
     CO_TRY_ASSIGN(opened.members, members_in(*opened.store, options));
@@ -84,8 +83,7 @@ Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir, Grou
     auto task = can_rejoin ? raft::Log::open_or_rejoin(control, dir, wal_options, metrics,
                                                        base.value_or(raft::Tail{}))
                            : raft::Log::open(control, dir, wal_options, metrics, base);
-    auto log = co_await std::move(task);
-    CO_TRY_ASSIGN(opened.log, log);
+    CO_TRY_ASSIGN(opened.log, co_await std::move(task));
     // Only durable entries are applied. If the vote is older too, files from different times were
     // mixed.
     const LogIndex last = opened.log->last_index();

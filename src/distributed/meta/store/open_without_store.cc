@@ -38,8 +38,7 @@ Task<Result<GroupFiles>> do_without_store(runtime::Disk* disk, std::string dir,
                                           : kNobodyElse);
     }
     GroupFiles opened;
-    auto place = co_await read_store_dir(disk, dir);
-    CO_TRY_ASSIGN(opened.place, place);
+    CO_TRY_ASSIGN(opened.place, co_await read_store_dir(disk, dir));
     opened.state.set_index(anchor->index());
     opened.state.set_term(anchor->term());
     opened.state.set_chain(anchor->chain());
@@ -64,8 +63,7 @@ Task<Result<void>> check_others_vote(raft::Log* log, LogIndex at, base::NodeId s
         return {};
     };
     const LogIndex from{std::max(log->first_index().value, at.value + 1)};
-    auto read = co_await log->read(from, {log->last_index().value + 1}, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await log->read(from, {log->last_index().value + 1}, std::move(visit)));
     if (was_alone) co_return beyond_help(damage, kNobodyElse);
     co_return Result<void>{};
 }

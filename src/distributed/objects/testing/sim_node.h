@@ -273,8 +273,7 @@ struct SimNode {
                       co_await open_object(std::move(key), range));
         std::string text;
         while (true) {
-            auto next = co_await reader->next();
-            CO_TRY_ASSIGN(const base::Buffer bytes, next);
+            CO_TRY_ASSIGN(const base::Buffer bytes, co_await reader->next());
             if (bytes.empty()) co_return text;
             text += base::as_text(bytes.bytes());
         }

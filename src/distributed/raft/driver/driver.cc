@@ -98,8 +98,7 @@ Task<Result<void>> Driver::start(Applied applied) {
     };
     applied_ = applied.at.index;
     const LogIndex behind{applied_.value + 1};
-    auto read = co_await log_->read(behind, {log_->last_index().value + 1}, std::move(visit));
-    CO_TRY(read);
+    CO_TRY(co_await log_->read(behind, {log_->last_index().value + 1}, std::move(visit)));
     core_ = std::make_unique<Core>(options_.core, std::move(restored));
     messenger_.begin(core_.get());
     runtime::spawn(world_->executor, gate_, "raft ticks", tick_loop());

@@ -131,8 +131,7 @@ Task<Result<void>> UrgentRepair::fill_degraded(Search* search, Walker::Round* ro
 Task<Result<UrgentRepair::Fillings>> UrgentRepair::next_page(Search* search, Walker::Round* round) {
     CO_TRY_ASSIGN(const meta::View view, co_await context_->metadata->view());
     auto work = [&] { return view.degraded(search->after, kDegradedPage); };
-    auto read = co_await kv::read(&context_->control->pool, work);
-    CO_TRY_ASSIGN(const auto blobs, read);
+    CO_TRY_ASSIGN(const auto blobs, co_await kv::read(&context_->control->pool, work));
     std::map<base::DiskId, std::vector<meta::BlobEntry>> parts;
     for (const meta::BlobEntry& entry : blobs) {
         CO_TRY_ASSIGN(const auto places, view.places(base::partition_of(entry.id)));

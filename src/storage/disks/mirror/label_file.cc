@@ -131,9 +131,8 @@ Task<Result<std::unique_ptr<runtime::File>>> prepare_label(runtime::Disk* disk,
     const std::string temporary = std::string(kLabelFile) + ".tmp";
     auto file = co_await disk->open(temporary, runtime::Disk::Mode::kCreate);
     CO_TRY(file);
-    const auto inode = co_await disk->inode(temporary);
-    CO_TRY(inode);
-    *label->mutable_birth() = birth_of(*inode);
+    CO_TRY_ASSIGN(const auto inode, co_await disk->inode(temporary));
+    *label->mutable_birth() = birth_of(inode);
     std::string block = mirror_state.count == 0 ? "" : encode_mirror_state(mirror_state);
     block.resize(base::kBlock);
     std::string copy = encode_label(*label);

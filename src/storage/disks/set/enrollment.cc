@@ -146,8 +146,7 @@ Task<Result<std::shared_ptr<runtime::Drive>>> claim(SetState* set, ScannedPath s
     }
     CO_TRY(co_await lock_drive(scanned.drive));
     const std::string before = scanned.content();
-    auto names = co_await scanned.drive->disk().list("");
-    CO_TRY_ASSIGN(scanned.names, names);
+    CO_TRY_ASSIGN(scanned.names, co_await scanned.drive->disk().list(""));
     if (scanned.content() != before)
         co_return refuse_path(scanned.path, "another process writes there");
     co_return scanned.drive;

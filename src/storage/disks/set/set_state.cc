@@ -105,14 +105,13 @@ Task<Result<AttachedDiskPtr>> attach_disk(std::shared_ptr<runtime::Drive> drive,
     if (!file && file.error().reason == Reason::kReadOnlyFileSystem)
         file = co_await drive->disk().open(std::string(kLabelFile), runtime::Disk::Mode::kRead);
     CO_TRY(file);
-    const auto inode = co_await drive->disk().inode(std::string(kLabelFile));
-    CO_TRY(inode);
+    CO_TRY_ASSIGN(const auto inode, co_await drive->disk().inode(std::string(kLabelFile)));
     auto attached_disk = std::make_shared<AttachedDisk>();
     attached_disk->drive = std::move(drive);
     attached_disk->key = entry.key();
     attached_disk->number = entry.number();
     attached_disk->label = std::move(*file);
-    attached_disk->birth = birth_of(*inode);
+    attached_disk->birth = birth_of(inode);
     co_return attached_disk;
 }
 

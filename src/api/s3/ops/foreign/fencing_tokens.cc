@@ -69,12 +69,11 @@ runtime::Task<Result<proto::BatonAnswer>> accept_fencing_token(meta::Group* meta
     }
     const std::string name =
         meta::fencing_token_name(meta::kReceivedFencingToken, offered.cluster_id(), user);
-    const auto view = co_await metadata->view();
-    CO_TRY(view);
-    CO_TRY_ASSIGN(proto::Baton known, meta::fencing_token_named(*view, name));
+    CO_TRY_ASSIGN(const auto view, co_await metadata->view());
+    CO_TRY_ASSIGN(proto::Baton known, meta::fencing_token_named(view, name));
     if (leaves_fencing_token_gap(known, offered)) {  // first: the new baton closes the gap
         CO_TRY_ASSIGN(const proto::Baton last,
-                      meta::fencing_token_named(*view, name_of_fencing_token_gap(user)));
+                      meta::fencing_token_named(view, name_of_fencing_token_gap(user)));
         proto::Baton gap;
         gap.set_value(offered.value());
         proto::Command command = meta::put_baton(name_of_fencing_token_gap(user), gap, last);

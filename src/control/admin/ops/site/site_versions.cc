@@ -130,12 +130,10 @@ runtime::Task<Result<OnlyHere>> list_only_here(Call* node, OnlyHereQuery request
 }
 
 runtime::Task<Result<SiteAllowance>> allow_at_site(Call* node, SiteAllowance request) {
-    auto view = co_await node->metadata->view();
-    CO_TRY(view);
+    CO_TRY_ASSIGN(auto view, co_await node->metadata->view());
     proto::Command command;
     proto::SteerSiteBucket& steer = *command.mutable_steer_site_bucket();
-    CO_TRY_ASSIGN(*steer.mutable_bucket_id(),
-                  site_version_ops::id_of_bucket(*view, request.bucket));
+    CO_TRY_ASSIGN(*steer.mutable_bucket_id(), site_version_ops::id_of_bucket(view, request.bucket));
     proto::Allowance& allowed = *steer.mutable_allowance();
     allowed.set_unlocks(request.unlocks);
     allowed.set_tags(request.tags);

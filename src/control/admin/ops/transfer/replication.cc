@@ -304,9 +304,8 @@ Task<Result<void>> give_up_failed(TransferCall* node, proto::Link link,
         const int items = planned.settle_copies().items_size();
         if (items == 0) break;
         CO_TRY(co_await commit(node, std::move(planned)));
-        const auto view = co_await node->metadata->view();
-        CO_TRY(view);
-        CO_TRY_ASSIGN(const auto after, meta::link_numbered(*view, link.number()));
+        CO_TRY_ASSIGN(const auto view, co_await node->metadata->view());
+        CO_TRY_ASSIGN(const auto after, meta::link_numbered(view, link.number()));
         if (!after || after->given_up() > link.given_up()) break;
     }
     co_return Result<void>();
