@@ -1,6 +1,6 @@
 // The fields for a key pair that an application has already.
 import { t } from "../texts";
-import { Checkbox, Field, Input } from "../ui";
+import { Checkbox, Field, Input, PasswordInput } from "../ui";
 import type { KeyPair } from "./tools";
 
 interface ChosenPairProps {
@@ -31,10 +31,8 @@ export function ChosenPairFields({ value, onChange }: ChosenPairProps) {
             />
           </Field>
           <Field label={t.access.secretKey}>
-            <Input
+            <PasswordInput
               required
-              type="password"
-              autocomplete="new-password"
               value={value.secret_access_key}
               onChange={(secret_access_key) => onChange({ ...value, secret_access_key })}
             />

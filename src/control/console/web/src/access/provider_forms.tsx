@@ -5,7 +5,18 @@ import { session } from "../api";
 import { redirectUri } from "../api/session";
 import { go, links } from "../router";
 import { t } from "../texts";
-import { Checkbox, Code, Dialog, Disclosure, Field, Input, Notice, TextArea, visible } from "../ui";
+import {
+  Checkbox,
+  Code,
+  Dialog,
+  Disclosure,
+  Field,
+  Input,
+  Notice,
+  PasswordInput,
+  TextArea,
+  visible,
+} from "../ui";
 import { change } from "./changes";
 import {
   type Provider,
@@ -72,7 +83,7 @@ export function ClientFields(props: {
           <Input required pattern=".*\S.*" {...bound("client_id")} />
         </Field>
         <Field optional label={t.access.clientSecret} hint={secretHint}>
-          <Input type="password" autocomplete="new-password" {...bound("client_secret")} />
+          <PasswordInput {...bound("client_secret")} />
         </Field>
       </div>
       <div class="grid">

@@ -1,6 +1,4 @@
 // The settings that hold for all buckets of the cluster.
-import { useState } from "preact/hooks";
-
 import { type AdminAnswer, admin, may } from "../api";
 import { saveParts } from "../browse/download";
 import { CompressionSetting } from "../owner";
@@ -9,7 +7,6 @@ import {
   Badge,
   Button,
   Code,
-  Dialog,
   ErrorBox,
   Field,
   Loaded,
@@ -21,7 +18,7 @@ import {
   TextArea,
   confirm,
   formatCount,
-  openDialog,
+  openForm,
   useAction,
   useLoad,
 } from "../ui";
@@ -60,29 +57,27 @@ function PublicAccess({ isBlocked }: { isBlocked: boolean }) {
   );
 }
 
-function OwnershipDialog({ old, onClose }: { old: string; onClose: () => void }) {
-  const [value, setValue] = useState(old);
+function askOwnership(old: string): void {
   const options = Object.entries(t.access.ownerships).map(([value, words]) => ({
     value,
     ...words,
   }));
-  return (
-    <Dialog
-      edits={value}
-      title={t.access.ownership}
-      description={t.access.ownershipDialogAbout}
-      submit={t.access.save}
-      onSubmit={() => set("default-object-ownership", value)}
-      onClose={onClose}
-    >
-      <RadioCards label={t.access.newBuckets} value={value} onChange={setValue} options={options} />
-    </Dialog>
-  );
+  openForm({
+    title: t.access.ownership,
+    description: t.access.ownershipDialogAbout,
+    submit: t.access.save,
+    initial: { ownership: old },
+    edits: true,
+    fields: ({ field }) => (
+      <RadioCards label={t.access.newBuckets} options={options} {...field("ownership")} />
+    ),
+    onSubmit: ({ ownership }) => set("default-object-ownership", ownership),
+  });
 }
 
 function Ownership({ value }: { value: string }) {
   const words = Object.entries(t.access.ownerships).find(([name]) => name === value)?.[1];
-  const edit = () => void openDialog((close) => <OwnershipDialog old={value} onClose={close} />);
+  const edit = () => askOwnership(value);
   return (
     <Setting
       title={t.access.ownership}
@@ -117,28 +112,28 @@ function OnOrOff({ name, values }: { name: keyof typeof t.access.switches; value
   );
 }
 
-function OriginsDialog({ old, onClose }: { old: string[]; onClose: () => void }) {
-  const [text, setText] = useState(old.join("\n"));
-  const origins = text.split(/[\s,]+/).filter(Boolean);
-  return (
-    <Dialog
-      edits={text}
-      title={t.access.webPages}
-      description={t.access.webPagesDialogAbout}
-      submit={t.access.save}
-      onSubmit={() => set("cors-origins", origins.join(",") || "off")}
-      onClose={onClose}
-    >
+function askOrigins(old: string[]): void {
+  openForm({
+    title: t.access.webPages,
+    description: t.access.webPagesDialogAbout,
+    submit: t.access.save,
+    initial: { text: old.join("\n") },
+    edits: true,
+    fields: ({ field }) => (
       <Field label={t.owner.origins} hint={t.owner.originsHint}>
-        <TextArea rows={3} value={text} onChange={setText} />
+        <TextArea rows={3} {...field("text")} />
       </Field>
-    </Dialog>
-  );
+    ),
+    onSubmit: ({ text }) => {
+      const origins = text.split(/[\s,]+/).filter(Boolean);
+      return set("cors-origins", origins.join(",") || "off");
+    },
+  });
 }
 
 function Origins({ value }: { value: string }) {
   const origins = value === "off" ? [] : value.split(",");
-  const edit = () => void openDialog((close) => <OriginsDialog old={origins} onClose={close} />);
+  const edit = () => askOrigins(origins);
   const isAny = origins.includes("*");
   const some = origins.length > 0 ? t.access.someSites : t.access.off;
   return (

@@ -150,7 +150,7 @@ function TrialForm({
             <PairsEditor
               label={t.access.facts}
               add={t.access.addFact}
-              pairs={facts}
+              value={facts}
               onChange={setFacts}
             />
           </Disclosure>

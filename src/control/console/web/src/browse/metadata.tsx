@@ -115,7 +115,7 @@ function EditMetadata({
       <PairsEditor
         label={t.browse.ownMetadata}
         add={t.browse.addMetadata}
-        pairs={pairs}
+        value={pairs}
         onChange={setPairs}
       />
       <Disclosure

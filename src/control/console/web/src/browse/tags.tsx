@@ -78,7 +78,7 @@ function EditTags({ file, tags, onTried, onClose }: EditProps) {
         label={t.browse.tags}
         add={t.browse.addTag}
         most={MOST_TAGS}
-        pairs={pairs}
+        value={pairs}
         onChange={setPairs}
       />
     </Dialog>

@@ -20,6 +20,7 @@ import {
   Input,
   Name,
   Notice,
+  PasswordInput,
   RadioCards,
   Select,
   TextArea,
@@ -29,7 +30,9 @@ import {
   formatTime,
   openDialog,
   sentenceOf,
+  showMessage,
   toast,
+  useForm,
 } from "../ui";
 
 function PublicKey({ state }: { state: AuditExportState }) {
@@ -43,51 +46,47 @@ function PublicKey({ state }: { state: AuditExportState }) {
   );
 }
 
-function SetUp({ state, onClose }: { state: AuditExportState; onClose: () => void }) {
-  return (
-    <Dialog
-      title={t.audit.isSetUp}
-      description={t.audit.lockedFor(state.locked_for)}
-      onClose={onClose}
-    >
+function showSetUp(state: AuditExportState): void {
+  showMessage(
+    { title: t.audit.isSetUp, description: t.audit.lockedFor(state.locked_for) },
+    <>
       {state.warnings.map((warning) => (
         <Notice tone="warning">
           <Prose text={sentenceOf(warning)} />
         </Notice>
       ))}
       <PublicKey state={state} />
-    </Dialog>
+    </>,
   );
 }
 
 function ExportForm({ before, onClose }: { before: AuditExportState; onClose: () => void }) {
   const [where, setWhere] = useState(before.url ? "elsewhere" : "here");
-  const [form, setForm] = useState({ ...before, secret: "", ca: "", dropsCa: false });
-  const set = (part: Partial<typeof form>) => setForm({ ...form, ...part });
-  const text = (name: "bucket" | "prefix" | "retain" | "url" | "region" | "access_key_id") => ({
-    value: form[name],
-    onChange: (value: string) => set({ [name]: value }),
-  });
-  const [url, retain, keyId] = [form.url.trim(), form.retain.trim(), form.access_key_id.trim()];
+  const { values, field, checkbox } = useForm({ ...before, secret: "", ca: "", dropsCa: false });
+  const [url, retain, keyId] = [
+    values.url.trim(),
+    values.retain.trim(),
+    values.access_key_id.trim(),
+  ];
   const keepsSecret = before.url !== "" && url === before.url && keyId === before.access_key_id;
-  const mayKeepCa = before.has_ca && /^https:/i.test(url) && form.ca === "";
-  const mode = form.mode || "COMPLIANCE";
+  const mayKeepCa = before.has_ca && /^https:/i.test(url) && values.ca === "";
+  const mode = values.mode || "COMPLIANCE";
   const submit = async () => {
     const state = await change("POST /v1/audit/export/set", {
-      bucket: form.bucket.trim(),
-      prefix: form.prefix,
+      bucket: values.bucket.trim(),
+      prefix: values.prefix,
       ...(retain && { retain, mode }),
       ...(where === "elsewhere" && {
         url,
         access_key_id: keyId,
-        secret_access_key: form.secret.trim(),
-        region: form.region.trim(),
-        ca: form.ca,
-        keep_ca: mayKeepCa && !form.dropsCa,
-        virtual_hosted: form.virtual_hosted,
+        secret_access_key: values.secret.trim(),
+        region: values.region.trim(),
+        ca: values.ca,
+        keep_ca: mayKeepCa && !values.dropsCa,
+        virtual_hosted: values.virtual_hosted,
       }),
     });
-    void openDialog((close) => <SetUp state={state} onClose={close} />);
+    showSetUp(state);
   };
   return (
     <Dialog
@@ -109,36 +108,30 @@ function ExportForm({ before, onClose }: { before: AuditExportState; onClose: ()
       {where === "elsewhere" && (
         <>
           <Field label={t.webhooks.url} hint={t.audit.storeUrlHint}>
-            <Input required inputMode="url" {...text("url")} />
+            <Input required inputMode="url" {...field("url")} />
           </Field>
           <Field label={t.signIn.accessKey}>
-            <Input required {...text("access_key_id")} />
+            <Input required {...field("access_key_id")} />
           </Field>
           <Field label={t.signIn.secretKey} hint={keepsSecret && t.webhooks.keptHint}>
-            <Input
-              type="password"
-              autocomplete="new-password"
-              required={!keepsSecret}
-              value={form.secret}
-              onChange={(secret) => set({ secret })}
-            />
+            <PasswordInput required={!keepsSecret} {...field("secret")} />
           </Field>
         </>
       )}
       <Field label={t.audit.bucket} hint={t.audit.exportBucketHint}>
-        <Input required {...text("bucket")} />
+        <Input required {...field("bucket")} />
       </Field>
       <Field optional label={t.owner.folder}>
-        <Input dir="auto" {...text("prefix")} />
+        <Input dir="auto" {...field("prefix")} />
       </Field>
       <Field optional label={t.audit.retain} hint={t.audit.retainHint}>
-        <Input {...text("retain")} />
+        <Input {...field("retain")} />
       </Field>
       {retain && (
         <Field label={t.audit.mode} hint={mode === "COMPLIANCE" && t.audit.complianceHint}>
           <Select
+            {...field("mode")}
             value={mode}
-            onChange={(mode) => set({ mode })}
             options={Object.entries(t.audit.modes).map(([value, label]) => ({ value, label }))}
           />
         </Field>
@@ -146,27 +139,17 @@ function ExportForm({ before, onClose }: { before: AuditExportState; onClose: ()
       {where === "elsewhere" && (
         <Disclosure title={t.owner.more} open={before.has_ca}>
           <Field optional label={t.audit.region}>
-            <Input {...text("region")} />
+            <Input {...field("region")} />
           </Field>
           <Field
             optional
             label={t.webhooks.ca}
             hint={mayKeepCa ? t.webhooks.keptHint : t.audit.caHint}
           >
-            <TextArea mono rows={3} value={form.ca} onChange={(ca) => set({ ca })} />
+            <TextArea mono rows={3} {...field("ca")} />
           </Field>
-          {mayKeepCa && (
-            <Checkbox
-              label={t.webhooks.dropCa}
-              checked={form.dropsCa}
-              onChange={(dropsCa) => set({ dropsCa })}
-            />
-          )}
-          <Checkbox
-            label={t.audit.virtualHosted}
-            checked={form.virtual_hosted}
-            onChange={(virtual_hosted) => set({ virtual_hosted })}
-          />
+          {mayKeepCa && <Checkbox label={t.webhooks.dropCa} {...checkbox("dropsCa")} />}
+          <Checkbox label={t.audit.virtualHosted} {...checkbox("virtual_hosted")} />
         </Disclosure>
       )}
     </Dialog>

@@ -2,35 +2,38 @@
 // the user has entered or taken away.
 import type { WebhookInfo } from "api-types";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 
 import { change } from "../operator/status";
 import { go, links } from "../router";
 import { t } from "../texts";
 import {
   Checkbox,
-  Dialog,
   Disclosure,
   Field,
+  type FormState,
   Input,
+  PasswordInput,
+  PlainNameField,
   RadioCards,
   Secret,
   Select,
   TextArea,
   changedFields,
-  openDialog,
+  openForm,
+  showMessage,
   toast,
 } from "../ui";
 
 type Signing = "keep" | "none" | "make" | "own";
 
-function NewSecret({ secret, onClose }: { secret: string; onClose: () => void }) {
-  const [isShown, setShown] = useState(false);
-  return (
-    <Dialog title={t.webhooks.secretTitle} description={t.webhooks.secretAbout} onClose={onClose}>
-      <Secret label={t.webhooks.secret} text={secret} isShown={isShown} onShow={setShown} />
-    </Dialog>
-  );
+interface Webhook {
+  name: string;
+  url: string;
+  dialect: string;
+  token?: string;
+  ca?: string;
+  signing: Signing;
+  ownSecret: string;
 }
 
 interface KeptProps {
@@ -69,113 +72,97 @@ function KeptField({ label, hint, drop, value, onChange, children }: KeptProps) 
   );
 }
 
-function WebhookForm({ before, onClose }: { before?: WebhookInfo; onClose: () => void }) {
-  const [name, setName] = useState(before?.name ?? "");
-  const [url, setUrl] = useState("");
-  const [dialect, setDialect] = useState(before?.dialect ?? "aws");
-  const [token, setToken] = useState<string | undefined>(undefined);
-  const [ca, setCa] = useState<string | undefined>(undefined);
-  const [signing, setSigning] = useState<Signing>(before?.is_signed ? "keep" : "none");
-  const [ownSecret, setOwnSecret] = useState("");
+async function save(webhook: Webhook, before?: WebhookInfo): Promise<void> {
+  const { name, url, dialect, token, ca, signing, ownSecret } = webhook;
+  const secrets = { own: ownSecret.trim(), none: "", keep: undefined, make: undefined };
+  const saved = await change(before ? "POST /v1/webhooks/change" : "POST /v1/webhooks/add", {
+    name: name.trim(),
+    url: url.trim() || undefined,
+    ...changedFields(before, { dialect }),
+    token: token?.trim(),
+    ca,
+    signing_secret: signing === "none" && !before?.is_signed ? undefined : secrets[signing],
+    make_signing_secret: signing === "make",
+  });
+  toast(t.webhooks.saved(saved.name));
+  go(links.webhooks(saved.name));
+  if (!saved.signing_secret) return;
+  showMessage(
+    { title: t.webhooks.secretTitle, description: t.webhooks.secretAbout },
+    <Secret label={t.webhooks.secret} text={saved.signing_secret} />,
+  );
+}
 
-  const submit = async () => {
-    const secrets = { own: ownSecret.trim(), none: "", keep: undefined, make: undefined };
-    const saved = await change(before ? "POST /v1/webhooks/change" : "POST /v1/webhooks/add", {
-      name: name.trim(),
-      url: url.trim() || undefined,
-      ...changedFields(before, { dialect }),
-      token: token?.trim(),
-      ca,
-      signing_secret: signing === "none" && !before?.is_signed ? undefined : secrets[signing],
-      make_signing_secret: signing === "make",
-    });
-    toast(t.webhooks.saved(saved.name));
-    go(links.webhooks(saved.name));
-    const secret = saved.signing_secret;
-    if (secret) void openDialog((close) => <NewSecret secret={secret} onClose={close} />);
-  };
+function WebhookFields({ form, before }: { form: FormState<Webhook>; before?: WebhookInfo }) {
+  const { values, field } = form;
   const signings = (["keep", "none", "make", "own"] as const)
     .filter((value) => value !== "keep" || before?.is_signed)
     .map((value) => ({ value, label: t.webhooks.signings[value] }));
   return (
-    <Dialog
-      edits={before && [url, dialect, token, ca, signing]}
-      title={before ? t.webhooks.changeTitle(before.name) : t.webhooks.add}
-      submit={t.owner.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      {!before && (
-        <Field
-          label={t.ui.name}
-          hint={t.webhooks.nameHint}
-          error={!/^[\w.-]*$/.test(name.trim()) && t.webhooks.badName}
-        >
-          <Input required maxLength={64} value={name} onChange={setName} />
-        </Field>
-      )}
+    <>
+      {!before && <PlainNameField hint={t.webhooks.nameHint} {...field("name")} />}
       <Field
         optional={!!before}
         label={t.webhooks.url}
         hint={before ? t.webhooks.urlKept : t.webhooks.urlHint}
       >
-        <Input
-          required={!before}
-          inputMode="url"
-          placeholder={before?.url}
-          value={url}
-          onChange={setUrl}
-        />
+        <Input required={!before} inputMode="url" placeholder={before?.url} {...field("url")} />
       </Field>
       <KeptField
         label={t.webhooks.token}
         hint={t.webhooks.tokenHint}
         drop={!!before?.has_token && t.webhooks.dropToken}
-        value={token}
-        onChange={setToken}
+        {...field("token")}
       >
-        {(control) => <Input type="password" autocomplete="new-password" {...control} />}
+        {(control) => <PasswordInput {...control} />}
       </KeptField>
       <RadioCards
         label={t.webhooks.dialect}
-        value={dialect}
-        onChange={setDialect}
+        {...field("dialect")}
         options={[
           { value: "aws", label: t.webhooks.aws, hint: t.webhooks.awsHint },
           { value: "minio", label: t.webhooks.minio, hint: t.webhooks.minioHint },
         ]}
       />
-      {before && dialect !== before.dialect && <p class="muted">{t.webhooks.dialectChanged}</p>}
+      {before && values.dialect !== before.dialect && (
+        <p class="muted">{t.webhooks.dialectChanged}</p>
+      )}
       <Disclosure title={t.webhooks.signatureAndCa}>
         <Field label={t.webhooks.signature} hint={t.webhooks.signatureHint}>
-          <Select value={signing} onChange={setSigning} options={signings} />
+          <Select {...field("signing")} options={signings} />
         </Field>
-        {signing === "own" && (
+        {values.signing === "own" && (
           <Field label={t.webhooks.secret} hint={t.webhooks.ownSecretHint}>
-            <Input
-              required
-              type="password"
-              autocomplete="new-password"
-              value={ownSecret}
-              onChange={setOwnSecret}
-            />
+            <PasswordInput required {...field("ownSecret")} />
           </Field>
         )}
         <KeptField
           label={t.webhooks.ca}
           hint={t.webhooks.caHint}
           drop={!!before?.has_ca && t.webhooks.dropCa}
-          value={ca}
-          onChange={setCa}
+          {...field("ca")}
         >
           {(control) => <TextArea mono rows={3} {...control} />}
         </KeptField>
       </Disclosure>
-    </Dialog>
+    </>
   );
 }
 
 /** Without `before` it adds one. */
 export function askWebhook(before?: WebhookInfo): void {
-  void openDialog((close) => <WebhookForm before={before} onClose={close} />);
+  openForm<Webhook>({
+    title: before ? t.webhooks.changeTitle(before.name) : t.webhooks.add,
+    submit: t.owner.save,
+    initial: {
+      name: before?.name ?? "",
+      url: "",
+      dialect: before?.dialect ?? "aws",
+      signing: before?.is_signed ? "keep" : "none",
+      ownSecret: "",
+    },
+    edits: before && (({ url, dialect, token, ca, signing }) => [url, dialect, token, ca, signing]),
+    fields: (form) => <WebhookFields form={form} before={before} />,
+    onSubmit: (webhook) => save(webhook, before),
+  });
 }

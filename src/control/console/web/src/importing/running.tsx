@@ -1,6 +1,5 @@
 // An import while it runs: how far it is, what it waits for, and what steers it.
 import type { ImportJob } from "api-types";
-import { useState } from "preact/hooks";
 
 import { may } from "../api";
 import { change } from "../operator/status";
@@ -9,7 +8,6 @@ import { t } from "../texts";
 import {
   Button,
   Card,
-  Dialog,
   Name,
   Notice,
   Progress,
@@ -17,12 +15,12 @@ import {
   confirm,
   formatBytes,
   formatDuration,
-  openDialog,
+  openForm,
   sentenceOf,
   visible,
 } from "../ui";
 import { amountOf, titleOf } from "./facts";
-import { KeysDialog } from "./source_form";
+import { askKeys } from "./source_form";
 import { LimitField, limitText } from "./store_fields";
 
 export const EVERY_MS = 1000;
@@ -52,26 +50,18 @@ function progressOf({ stage, counts, dry_run: isDryRun }: ImportJob): {
   };
 }
 
-function LimitDialog({ job, onClose }: { job: ImportJob; onClose: () => void }) {
-  const [limit, setLimit] = useState(job.limit_bytes_per_s);
-  const submit = () =>
-    change("POST /v1/imports/limit", { number: job.number, limit_bytes_per_s: limit });
-  return (
-    <Dialog
-      edits={limit}
-      title={t.imports.changeLimit}
-      submit={t.owner.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      <LimitField limit={limit} onChange={setLimit} />
-    </Dialog>
-  );
+function askLimit({ number, limit_bytes_per_s }: ImportJob): void {
+  openForm({
+    title: t.imports.changeLimit,
+    submit: t.owner.save,
+    initial: { number, limit_bytes_per_s },
+    edits: true,
+    fields: ({ field }) => <LimitField {...field("limit_bytes_per_s")} />,
+    onSubmit: (request) => change("POST /v1/imports/limit", request),
+  });
 }
 
 function Steering({ job }: { job: ImportJob }) {
-  const limit = () => openDialog((close) => <LimitDialog job={job} onClose={close} />);
-  const keys = () => openDialog((close) => <KeysDialog job={job} onClose={close} />);
   const stop = () =>
     confirm({
       title: t.imports.askStop,
@@ -82,8 +72,8 @@ function Steering({ job }: { job: ImportJob }) {
     });
   return (
     <>
-      {job.error !== "" && <Button onClick={() => void keys()}>{t.imports.newKeys}</Button>}
-      {!job.dry_run && <Button onClick={() => void limit()}>{t.imports.changeLimit}</Button>}
+      {job.error !== "" && <Button onClick={() => askKeys(job)}>{t.imports.newKeys}</Button>}
+      {!job.dry_run && <Button onClick={() => askLimit(job)}>{t.imports.changeLimit}</Button>}
       <Button kind="danger" onClick={() => void stop()}>
         {t.imports.stop}
       </Button>

@@ -10,7 +10,6 @@ import { t } from "../texts";
 import {
   Button,
   Card,
-  Dialog,
   Disclosure,
   ErrorBox,
   Field,
@@ -18,7 +17,9 @@ import {
   Input,
   Notice,
   confirm,
+  openForm,
   useAction,
+  useForm,
   useLoad,
 } from "../ui";
 import { ChoiceFields, type Choices, NO_CHOICES, RareChoices } from "./choices";
@@ -123,22 +124,27 @@ export function askStart(source: Source, warning?: string): Promise<boolean> {
 }
 
 /** The import that runs takes the keys with which it is begun again. */
-export function KeysDialog({ job, onClose }: { job: ImportJob; onClose: () => void }) {
-  const [store, setStore] = useState({ ...NO_STORE, url: job.url });
-  const submit = () => begin({ ...sourceOf(job), store }, job.dry_run);
-  return (
-    <Dialog title={t.imports.newKeys} submit={t.owner.save} onSubmit={submit} onClose={onClose}>
-      <AddressAndKeys needsKeys store={store} onChange={setStore} keysHint={t.imports.keyHint} />
-      <TokenField store={store} onChange={setStore} />
-    </Dialog>
-  );
+export function askKeys(job: ImportJob): void {
+  openForm({
+    title: t.imports.newKeys,
+    submit: t.owner.save,
+    initial: { ...NO_STORE, url: job.url },
+    fields: (form) => (
+      <>
+        <AddressAndKeys needsKeys form={form} keysHint={t.imports.keyHint} />
+        <TokenField form={form} />
+      </>
+    ),
+    onSubmit: (store) => begin({ ...sourceOf(job), store }, job.dry_run),
+  });
 }
 
 const namesIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 
 /** What `before` has looked at already needs no dry run. */
 export function SourceForm({ before }: { before?: ImportJob }) {
-  const [store, setStore] = useState(before ? sourceOf(before).store : NO_STORE);
+  const form = useForm(before ? sourceOf(before).store : NO_STORE);
+  const store = form.values;
   const [names, setNames] = useState(before?.buckets.join(", ") ?? "");
   const [choices, setChoices] = useState(before ? sourceOf(before).choices : NO_CHOICES);
   const parallel = before?.parallel ?? 0;
@@ -158,14 +164,14 @@ export function SourceForm({ before }: { before?: ImportJob }) {
       description={isKnown ? t.imports.againHint : t.imports.checkHint}
     >
       <Form onSubmit={() => (isKnown ? void askStart(source) : check.run())}>
-        <AddressAndKeys needsKeys store={store} onChange={setStore} keysHint={t.imports.keyHint} />
+        <AddressAndKeys needsKeys form={form} keysHint={t.imports.keyHint} />
         <Field optional label={t.frame.buckets} hint={t.imports.bucketsHint}>
           <Input value={names} onChange={setNames} />
         </Field>
         <ChoiceFields choices={choices} onChange={setChoices} before={before} />
         <Disclosure title={t.store.advanced}>
-          <LimitField limit={store.limit} onChange={(limit) => setStore({ ...store, limit })} />
-          <RareFields store={store} onChange={setStore} />
+          <LimitField {...form.field("limit")} />
+          <RareFields form={form} />
           <RareChoices choices={choices} onChange={setChoices} />
         </Disclosure>
         <ErrorBox error={check.error} />

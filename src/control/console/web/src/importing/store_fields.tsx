@@ -3,7 +3,16 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 
 import { t } from "../texts";
-import { Checkbox, Field, Input, SizeInput, TextArea, formatBytes } from "../ui";
+import {
+  Checkbox,
+  Field,
+  type FormState,
+  Input,
+  PasswordInput,
+  SizeInput,
+  TextArea,
+  formatBytes,
+} from "../ui";
 
 export interface OtherStore {
   url: string;
@@ -29,17 +38,16 @@ export const NO_STORE: OtherStore = {
 };
 
 interface FieldsProps {
-  store: OtherStore;
-  onChange: (store: OtherStore) => void;
+  form: Pick<FormState<OtherStore>, "values" | "field" | "checkbox">;
 }
 
 export function limitText(limit: number): string {
   return limit > 0 ? t.store.perSecond(formatBytes(limit)) : t.store.noLimit;
 }
 
-export function LimitField(props: { limit: number; onChange: (limit: number) => void }) {
+export function LimitField(props: { value: number; onChange: (limit: number) => void }) {
   // A 0 must stay in the field, on the way to 0.5.
-  const [typed, setTyped] = useState(props.limit || undefined);
+  const [typed, setTyped] = useState(props.value || undefined);
   const change = (bytes: number | undefined) => {
     setTyped(bytes);
     props.onChange(bytes ?? 0);
@@ -52,70 +60,48 @@ export function LimitField(props: { limit: number; onChange: (limit: number) => 
 }
 
 export function AddressAndKeys(props: FieldsProps & { keysHint: string; needsKeys: boolean }) {
-  const { store, onChange } = props;
-  const required = props.needsKeys || store.accessKey !== "" || store.secretKey !== "";
+  const { values, field } = props.form;
+  const required = props.needsKeys || values.accessKey !== "" || values.secretKey !== "";
   return (
     <>
       <Field label={t.store.address} hint={t.store.addressHint}>
-        <Input
-          required
-          inputMode="url"
-          placeholder={t.store.addressSample}
-          value={store.url}
-          onChange={(url) => onChange({ ...store, url })}
-        />
+        <Input required inputMode="url" placeholder={t.store.addressSample} {...field("url")} />
       </Field>
       <Field label={t.access.accessKey} hint={props.keysHint}>
-        <Input
-          required={required}
-          value={store.accessKey}
-          onChange={(accessKey) => onChange({ ...store, accessKey })}
-        />
+        <Input required={required} {...field("accessKey")} />
       </Field>
       <Field label={t.access.secretKey}>
-        <Input
-          required={required}
-          type="password"
-          autocomplete="new-password"
-          value={store.secretKey}
-          onChange={(secretKey) => onChange({ ...store, secretKey })}
-        />
+        <PasswordInput required={required} {...field("secretKey")} />
       </Field>
     </>
   );
 }
 
-export function TokenField({ store, onChange }: FieldsProps) {
+export function TokenField({ form }: FieldsProps) {
   return (
     <Field optional label={t.store.token} hint={t.store.tokenHint}>
-      <Input
-        type="password"
-        autocomplete="new-password"
-        value={store.sessionToken}
-        onChange={(sessionToken) => onChange({ ...store, sessionToken })}
-      />
+      <PasswordInput {...form.field("sessionToken")} />
     </Field>
   );
 }
 
 /** `children` follow the field of the CA. */
 export function RareFields(props: FieldsProps & { caHint?: string; children?: ComponentChildren }) {
-  const { store, onChange, caHint = t.store.caHint } = props;
+  const { form, caHint = t.store.caHint } = props;
   return (
     <>
-      <TokenField store={store} onChange={onChange} />
+      <TokenField form={form} />
       <Field optional label={t.store.region} hint={t.store.regionHint}>
-        <Input value={store.region} onChange={(region) => onChange({ ...store, region })} />
+        <Input {...form.field("region")} />
       </Field>
       <Field optional label={t.store.ca} hint={caHint}>
-        <TextArea mono rows={3} value={store.ca} onChange={(ca) => onChange({ ...store, ca })} />
+        <TextArea mono rows={3} {...form.field("ca")} />
       </Field>
       {props.children}
       <Checkbox
         label={t.store.virtualHosted}
         hint={t.store.virtualHostedHint}
-        checked={store.isVirtualHosted}
-        onChange={(isVirtualHosted) => onChange({ ...store, isVirtualHosted })}
+        {...form.checkbox("isVirtualHosted")}
       />
     </>
   );

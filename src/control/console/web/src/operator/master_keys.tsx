@@ -1,7 +1,6 @@
 // The master keys, as `hamster kms key` and `hamster rotate-key` have them. The cluster's own key
 // has the name "".
 import type { MasterKeyInfo } from "api-types";
-import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
 import { useStore } from "../store";
@@ -9,7 +8,6 @@ import { t } from "../texts";
 import {
   Badge,
   Button,
-  Dialog,
   Empty,
   Field,
   Input,
@@ -23,7 +21,7 @@ import {
   When,
   confirm,
   formatCount,
-  openDialog,
+  openForm,
   toast,
   useLoad,
   visible,
@@ -35,25 +33,22 @@ function nameOf({ name }: MasterKeyInfo): string {
   return name ? visible(name) : t.operator.ownKey;
 }
 
-function NewKey({ onClose }: { onClose: () => void }) {
-  const [name, setName] = useState("");
-  const create = async () => {
-    await change("POST /v1/master-keys/create", { name: name.trim() });
-    toast(t.operator.keyCreated(visible(name)));
-  };
-  return (
-    <Dialog
-      title={t.operator.newKey}
-      description={t.operator.newKeyHint}
-      submit={t.operator.create}
-      onSubmit={create}
-      onClose={onClose}
-    >
+function askNewKey(): void {
+  openForm({
+    title: t.operator.newKey,
+    description: t.operator.newKeyHint,
+    submit: t.operator.create,
+    initial: { name: "" },
+    fields: ({ field }) => (
       <Field label={t.ui.name} hint={<Prose text={t.operator.keyNameHint} />}>
-        <Input required maxLength={64} value={name} onChange={setName} />
+        <Input required maxLength={64} {...field("name")} />
       </Field>
-    </Dialog>
-  );
+    ),
+    onSubmit: async ({ name }) => {
+      await change("POST /v1/master-keys/create", { name: name.trim() });
+      toast(t.operator.keyCreated(visible(name)));
+    },
+  });
 }
 
 function Actions({ masterKey: key }: { masterKey: MasterKeyInfo }) {
@@ -186,7 +181,7 @@ export function MasterKeys() {
     refresh: useStore(changes),
   });
   const create = may("admin:CreateMasterKey") && (
-    <Button icon="plus" onClick={() => void openDialog((close) => <NewKey onClose={close} />)}>
+    <Button icon="plus" onClick={askNewKey}>
       {t.operator.newKey}
     </Button>
   );

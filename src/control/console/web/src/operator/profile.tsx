@@ -1,6 +1,5 @@
 // The profile of new objects, and storing older ones in it: `set-profile` and `optimize`.
 import type { LayoutStatus, Status } from "api-types";
-import { useState } from "preact/hooks";
 
 import { may } from "../api";
 import { t } from "../texts";
@@ -8,12 +7,11 @@ import {
   Badge,
   Button,
   Card,
-  Dialog,
   ErrorBox,
   RadioCards,
   confirm,
   formatList,
-  openDialog,
+  openForm,
   toast,
   useAction,
 } from "../ui";
@@ -27,8 +25,7 @@ const PROFILES = ["1+1", "2+1", "3+2", "4+2"];
 const MORE_PROFILES = ["2+2", "6+2", "6+3", "8+3"];
 const MORE_FROM_LEVEL = 15;
 
-function ProfileDialog(props: { layout: LayoutStatus; status: Status; onClose: () => void }) {
-  const { layout, status, onClose } = props;
+function askProfile(layout: LayoutStatus, status: Status): void {
   const disks = sum(
     membersOf(status)
       .filter((member) => !member.leaving)
@@ -38,7 +35,6 @@ function ProfileDialog(props: { layout: LayoutStatus; status: Status; onClose: (
   const hasMore = (status.cluster?.level ?? 0) >= MORE_FROM_LEVEL;
   const more = MORE_PROFILES.filter((one) => hasMore && sum(shardsOf(one)) <= disks);
   const before = layout.pinned || "auto";
-  const [profile, setProfile] = useState(before);
   const options = [...new Set([...PROFILES, ...more, layout.pinned])]
     .filter(Boolean)
     .sort()
@@ -52,34 +48,29 @@ function ProfileDialog(props: { layout: LayoutStatus; status: Status; onClose: (
       );
       return { value, label: value, hint, disabled: data + parity > disks };
     });
-  const save = async () => {
-    const now = await change("POST /v1/cluster/profile", { profile });
-    toast(t.operator.profileSet(now.profile));
+  const automatic = {
+    value: "auto",
+    label: t.operator.automatic,
+    hint: hasDisks ? t.disks.automaticHint : t.operator.automaticHint,
   };
-  return (
-    <Dialog
-      title={t.operator.changeProfile}
-      description={t.operator.changeProfileHint}
-      submit={t.operator.save}
-      disabled={profile === before}
-      onSubmit={save}
-      onClose={onClose}
-    >
+  openForm({
+    title: t.operator.changeProfile,
+    description: t.operator.changeProfileHint,
+    submit: t.operator.save,
+    initial: { profile: before },
+    disabled: ({ profile }) => profile === before,
+    fields: ({ field }) => (
       <RadioCards
         label={t.operator.profile}
-        value={profile}
-        onChange={setProfile}
-        options={[
-          {
-            value: "auto",
-            label: t.operator.automatic,
-            hint: hasDisks ? t.disks.automaticHint : t.operator.automaticHint,
-          },
-          ...options,
-        ]}
+        options={[automatic, ...options]}
+        {...field("profile")}
       />
-    </Dialog>
-  );
+    ),
+    onSubmit: async (request) => {
+      const now = await change("POST /v1/cluster/profile", request);
+      toast(t.operator.profileSet(now.profile));
+    },
+  });
 }
 
 function optimize({ profile }: LayoutStatus) {
@@ -109,8 +100,7 @@ export function Profile({ status }: { status: Status }) {
   const members = membersOf(status);
   const [data, parity] = shardsOf(layout.profile);
   const older = olderObjectsOf(layout);
-  const choose = () =>
-    void openDialog((close) => <ProfileDialog layout={layout} status={status} onClose={close} />);
+  const choose = () => askProfile(layout, status);
   const actions = (members.length > 1 || allDisks(status).length > 0) && (
     <>
       {may("admin:SetProfile") && <Button onClick={choose}>{t.operator.changeProfile}</Button>}

@@ -1,9 +1,7 @@
 // Whether the ACLs of a bucket count, who owns what is written, and what the bucket's ACL gives.
-import { useState } from "preact/hooks";
-
 import { type Xml, unless, xml } from "../api";
 import { t } from "../texts";
-import { Badge, Dialog, Facts, Notice, RadioCards, openDialog, toast, visible } from "../ui";
+import { Badge, Facts, Notice, RadioCards, openForm, toast, visible } from "../ui";
 import { ChangeButton, type Scope, StoredSetting, replace, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
@@ -38,50 +36,38 @@ async function readWithGrants(bucket: string, signal: AbortSignal) {
   return { ownership, grants: acl?.all("AccessControlList", "Grant") ?? [] };
 }
 
-function AclDialog({
-  scope,
-  seen,
-  onClose,
-}: {
-  scope: Scope;
-  seen: Ownership;
-  onClose: () => void;
-}) {
-  const [ownership, setOwnership] = useState(seen);
-  const write = async () => {
+function askOwnership(scope: Scope, seen: Ownership): void {
+  const write = async (ownership: Ownership) => {
     const rule = xml("Rule", [xml("ObjectOwnership", ownership)]);
     await writePart(scope.bucket, "ownershipControls", xml("OwnershipControls", [rule]));
     toast(t.owner.saved(t.owner.acls));
   };
-  return (
-    <Dialog
-      edits={ownership}
-      title={t.owner.acls}
-      description={t.owner.aclsMean}
-      submit={t.owner.save}
-      onClose={onClose}
-      onSubmit={() => replace(scope, { seen, read: readOwnership, show, write })}
-    >
-      <RadioCards
-        label={t.owner.ownership}
-        value={ownership}
-        onChange={setOwnership}
-        options={RULES.map((value) => ({
-          value,
-          label: t.owner.ownerships[value],
-          hint: show(value),
-        }))}
-      />
-      {seen === "BucketOwnerEnforced" && ownership !== seen && scope.info.usage?.versions !== 0 && (
-        <Notice tone="warning">{t.owner.aclsReturn}</Notice>
-      )}
-    </Dialog>
-  );
+  const options = RULES.map((value) => ({
+    value,
+    label: t.owner.ownerships[value],
+    hint: show(value),
+  }));
+  const hasIgnoredAcls = seen === "BucketOwnerEnforced" && scope.info.usage?.versions !== 0;
+  openForm({
+    title: t.owner.acls,
+    description: t.owner.aclsMean,
+    submit: t.owner.save,
+    initial: { ownership: seen },
+    edits: true,
+    fields: ({ values, field }) => (
+      <>
+        <RadioCards label={t.owner.ownership} options={options} {...field("ownership")} />
+        {hasIgnoredAcls && values.ownership !== seen && (
+          <Notice tone="warning">{t.owner.aclsReturn}</Notice>
+        )}
+      </>
+    ),
+    onSubmit: ({ ownership }) =>
+      replace(scope, { seen, read: readOwnership, show, write: () => write(ownership) }),
+  });
 }
 
 export function AclSetting({ scope }: { scope: Scope }) {
-  const edit = (seen: Ownership) =>
-    openDialog((close) => <AclDialog scope={scope} seen={seen} onClose={close} />);
   const permissions: Partial<Record<string, string>> = t.owner.permissions;
   return (
     <StoredSetting title={t.owner.acls} load={useStored(scope, readWithGrants)}>
@@ -89,7 +75,7 @@ export function AclSetting({ scope }: { scope: Scope }) {
         state: <Badge>{ownership === "BucketOwnerEnforced" ? t.owner.isOff : t.owner.isOn}</Badge>,
         explanation: show(ownership),
         control: scope.info.may.policy.write && (
-          <ChangeButton what={t.owner.acls} onClick={() => edit(ownership)} />
+          <ChangeButton what={t.owner.acls} onClick={() => askOwnership(scope, ownership)} />
         ),
         children: grants.length > 0 && (
           <Facts

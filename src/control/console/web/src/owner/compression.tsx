@@ -1,9 +1,7 @@
 // Whether new files are compressed: those of a bucket or, without one, those of the cluster.
-import { useState } from "preact/hooks";
-
 import { type AdminAnswer, admin, may } from "../api";
 import { t } from "../texts";
-import { Dialog, Notice, RadioCards, openDialog, toast, useLoad } from "../ui";
+import { Notice, RadioCards, openForm, toast, useLoad } from "../ui";
 import { ChangeButton, OnOff, StoredSetting } from "./scope";
 
 const MODES = ["off", "on", "also-encrypted"] as const;
@@ -19,54 +17,36 @@ function NoEffect({ mode, encrypts }: Pick<Compression, "mode" | "encrypts">) {
   return mode === "on" && encrypts && <Notice tone="warning">{t.compression.noEffect}</Notice>;
 }
 
-interface CompressionDialogProps {
-  bucket: string | undefined;
-  seen: Compression;
-  onChanged: () => void;
-  onClose: () => void;
-}
-
-function CompressionDialog({ bucket, seen, onChanged, onClose }: CompressionDialogProps) {
-  const [mode, setMode] = useState<Mode | "default">(
-    bucket && seen.follows_cluster ? "default" : modeOf(seen.mode),
-  );
+function askMode(bucket: string | undefined, seen: Compression, onChanged: () => void): void {
   const own = MODES.map((value) => ({ value, ...t.compression.modes[value] }));
   const following = {
-    value: "default" as const,
+    value: "default",
     label: t.compression.follow,
     hint: t.compression.clusterHas(t.compression.modes[modeOf(seen.cluster_mode)].label),
   };
-  const save = async () => {
-    await admin("POST /v1/compression/set", { bucket, mode });
-    onChanged();
-    toast(t.owner.saved(t.compression.title));
-  };
-  return (
-    <Dialog
-      edits={mode}
-      title={t.compression.title}
-      description={t.compression.about}
-      submit={t.owner.save}
-      onSubmit={save}
-      onClose={onClose}
-    >
-      <RadioCards
-        label={t.compression.newFiles}
-        value={mode}
-        onChange={setMode}
-        options={bucket ? [following, ...own] : own}
-      />
-      <NoEffect mode={mode === "default" ? seen.cluster_mode : mode} encrypts={seen.encrypts} />
-    </Dialog>
-  );
+  const options = bucket ? [following, ...own] : own;
+  openForm({
+    title: t.compression.title,
+    description: t.compression.about,
+    submit: t.owner.save,
+    initial: { mode: bucket && seen.follows_cluster ? "default" : modeOf(seen.mode) },
+    edits: true,
+    fields: ({ values: { mode }, field }) => (
+      <>
+        <RadioCards label={t.compression.newFiles} options={options} {...field("mode")} />
+        <NoEffect mode={mode === "default" ? seen.cluster_mode : mode} encrypts={seen.encrypts} />
+      </>
+    ),
+    onSubmit: async ({ mode }) => {
+      await admin("POST /v1/compression/set", { bucket, mode });
+      onChanged();
+      toast(t.owner.saved(t.compression.title));
+    },
+  });
 }
 
 export function CompressionSetting({ bucket }: { bucket?: string }) {
   const load = useLoad((signal) => admin("POST /v1/compression", { bucket }, signal), [bucket]);
-  const edit = (seen: Compression) =>
-    openDialog((close) => (
-      <CompressionDialog bucket={bucket} seen={seen} onChanged={load.reload} onClose={close} />
-    ));
   const reach = (now: Compression) => {
     if (!bucket) return t.compression.forBuckets;
     return now.follows_cluster ? t.compression.byCluster : "";
@@ -77,7 +57,10 @@ export function CompressionSetting({ bucket }: { bucket?: string }) {
         state: <OnOff isOn={now.mode !== "off"} />,
         explanation: `${t.compression.modes[modeOf(now.mode)].hint} ${reach(now)}`,
         control: may("admin:SetCompression") && (
-          <ChangeButton what={t.compression.title} onClick={() => edit(now)} />
+          <ChangeButton
+            what={t.compression.title}
+            onClick={() => askMode(bucket, now, load.reload)}
+          />
         ),
         children: <NoEffect {...now} />,
       })}

@@ -21,6 +21,7 @@ import {
   formatList,
   openDialog,
   toast,
+  useForm,
   visible,
 } from "../ui";
 import { NumberInput } from "./number_input";
@@ -71,15 +72,8 @@ function isOrigin(text: string): boolean {
   );
 }
 
-function CorsDialog({
-  scope,
-  before,
-  onClose,
-}: {
-  scope: Scope;
-  before?: Xml;
-  onClose: () => void;
-}) {
+function CorsDialog(props: { scope: Scope; before?: Xml; onClose: () => void }) {
+  const { scope, before, onClose } = props;
   const stored = {
     methods: valuesOf(before, "AllowedMethod"),
     headers: valuesOf(before, "AllowedHeader").join(", "),
@@ -87,40 +81,39 @@ function CorsDialog({
   };
   const storedOrigins = valuesOf(before, "AllowedOrigin");
   const [use, setUse] = useState<Use>(before ? "custom" : "uploads");
-  const [allowed, setAllowed] = useState(before ? stored : PRESETS.uploads);
-  const [origins, setOrigins] = useState(storedOrigins.join("\n"));
-  const [id, setId] = useState(before?.text("ID") ?? "");
-  const [seconds, setSeconds] = useState(before ? before.number("MaxAgeSeconds") : 3600);
+  const { values, set, field } = useForm({
+    ...(before ? stored : PRESETS.uploads),
+    origins: storedOrigins.join("\n"),
+    id: before?.text("ID") ?? "",
+    seconds: before ? before.number("MaxAgeSeconds") : 3600,
+  });
+  const { methods, headers, exposed, origins, id, seconds } = values;
   const [isSent, setSent] = useState(false);
 
   const choose = (next: Use) => {
     setUse(next);
-    if (next !== "custom") setAllowed(PRESETS[next]);
+    if (next !== "custom") set(PRESETS[next]);
   };
-  const tick = (method: string, isOn: boolean) => {
-    const methods = METHODS.filter((one) =>
-      one === method ? isOn : allowed.methods.includes(one),
-    );
-    setAllowed({ ...allowed, methods });
-  };
+  const tick = (method: string, isOn: boolean) =>
+    set({ methods: METHODS.filter((one) => (one === method ? isOn : methods.includes(one))) });
   const wrong = wordsIn(origins, storedOrigins, "\n").find(
     (one) => !isOrigin(one) && !storedOrigins.includes(one),
   );
   const submit = async () => {
     setSent(true);
     if (wrong !== undefined) return false;
-    if (allowed.methods.length === 0) throw new Error(t.owner.noMethod);
+    if (methods.length === 0) throw new Error(t.owner.noMethod);
     const each = (name: string, text: string, between = ", ") => {
       const old = valuesOf(before, name);
-      const values = text === old.join(between) ? old : wordsIn(text, old, between);
-      return values.map((value) => xml(name, value));
+      const words = text === old.join(between) ? old : wordsIn(text, old, between);
+      return words.map((value) => xml(name, value));
     };
     const after = xml("CORSRule", [
       id !== "" && xml("ID", id),
       ...each("AllowedOrigin", origins, "\n"),
-      ...allowed.methods.map((method) => xml("AllowedMethod", method)),
-      ...each("AllowedHeader", allowed.headers),
-      ...each("ExposeHeader", allowed.exposed),
+      ...methods.map((method) => xml("AllowedMethod", method)),
+      ...each("AllowedHeader", headers),
+      ...each("ExposeHeader", exposed),
       seconds !== undefined && xml("MaxAgeSeconds", seconds),
       ...unknownIn(before, PARTS),
     ]);
@@ -130,7 +123,7 @@ function CorsDialog({
   };
   return (
     <Dialog
-      edits={before && [allowed, origins, id, seconds]}
+      edits={before && values}
       title={before ? t.owner.editRule : t.owner.newCorsRule}
       submit={t.owner.save}
       onSubmit={submit}
@@ -141,7 +134,7 @@ function CorsDialog({
         hint={t.owner.originsHint}
         error={isSent && wrong !== undefined && t.owner.noOrigin(visible(wrong))}
       >
-        <TextArea required rows={2} value={origins} onChange={setOrigins} />
+        <TextArea required rows={2} {...field("origins")} />
       </Field>
       {!before && (
         <RadioCards
@@ -163,32 +156,26 @@ function CorsDialog({
                 <Checkbox
                   key={method}
                   label={method}
-                  checked={allowed.methods.includes(method)}
+                  checked={methods.includes(method)}
                   onChange={(isOn) => tick(method, isOn)}
                 />
               ))}
             </div>
           </fieldset>
           <Field optional label={t.owner.sentHeaders} hint={t.owner.sentHeadersHint}>
-            <Input
-              value={allowed.headers}
-              onChange={(headers) => setAllowed({ ...allowed, headers })}
-            />
+            <Input {...field("headers")} />
           </Field>
           <Field optional label={t.owner.exposedHeaders} hint={t.owner.exposedHeadersHint}>
-            <Input
-              value={allowed.exposed}
-              onChange={(exposed) => setAllowed({ ...allowed, exposed })}
-            />
+            <Input {...field("exposed")} />
           </Field>
         </>
       )}
       <Disclosure title={t.owner.more}>
         <Field optional label={t.owner.ruleName}>
-          <Input dir="auto" maxLength={255} value={id} onChange={setId} />
+          <Input dir="auto" maxLength={255} {...field("id")} />
         </Field>
         <Field optional label={t.owner.maxAge}>
-          <NumberInput min={0} value={seconds} onChange={setSeconds} />
+          <NumberInput min={0} {...field("seconds")} />
         </Field>
       </Disclosure>
     </Dialog>

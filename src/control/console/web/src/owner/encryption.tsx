@@ -1,20 +1,7 @@
 // How a bucket encrypts new files.
-import { useState } from "preact/hooks";
-
 import { admin, call, hasCode, isDenied, may, s3, xml } from "../api";
 import { t } from "../texts";
-import {
-  Dialog,
-  Field,
-  Input,
-  Loaded,
-  RadioCards,
-  Select,
-  openDialog,
-  toast,
-  useLoad,
-  visible,
-} from "../ui";
+import { Field, Input, Loaded, RadioCards, Select, openForm, toast, useLoad, visible } from "../ui";
 import { ChangeButton, OnOff, type Scope, StoredSetting, replace, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
@@ -91,78 +78,64 @@ function KeyChoice({ value, onChange }: { value: string; onChange: (name: string
   );
 }
 
-function EncryptionDialog({
-  scope,
-  seen,
-  onClose,
-}: {
-  scope: Scope;
-  seen: Encryption;
-  onClose: () => void;
-}) {
-  const [kind, setKind] = useState(seen.kind);
-  const [key, setKey] = useState(seen.key);
-  const listsKeys = may("admin:ListMasterKeys");
-  const write = async () => {
-    const isNamed = kind === "named";
-    if (isNamed && !listsKeys) await checkKey(scope.bucket, key.trim());
-    const wanted = [
-      xml("SSEAlgorithm", isNamed ? "aws:kms" : "AES256"),
-      isNamed && xml("KMSMasterKeyID", key.trim()),
-    ];
-    const rule = xml("Rule", [
-      xml("ApplyServerSideEncryptionByDefault", wanted),
-      xml("BucketKeyEnabled", seen.hasBucketKey),
-    ]);
-    await writePart(
-      scope.bucket,
-      "encryption",
-      kind ? xml("ServerSideEncryptionConfiguration", [rule]) : undefined,
-    );
-    toast(t.owner.saved(t.owner.encryption));
-  };
-  return (
-    <Dialog
-      edits={[kind, kind === "named" && key]}
-      title={t.owner.encryption}
-      description={t.owner.encryptionScope}
-      submit={t.owner.save}
-      onClose={onClose}
-      disabled={kind === "named" && key.trim() === ""}
-      onSubmit={() => replace(scope, { seen, read, show, write })}
-    >
-      <RadioCards
-        label={t.owner.encryptWith}
-        value={kind}
-        onChange={setKind}
-        options={[
-          { value: "cluster", label: t.owner.clusterKey, hint: t.owner.clusterKeyHint },
-          { value: "named", label: t.owner.namedKey, hint: t.owner.namedKeyHint },
-          { value: "", label: t.owner.noEncryption, hint: t.owner.noEncryptionHint },
-        ]}
-      />
-      {kind === "named" &&
-        (listsKeys ? (
-          <KeyChoice value={key} onChange={setKey} />
-        ) : (
-          <Field label={t.owner.keyName} hint={t.owner.keyNameHint}>
-            <Input required value={key} onChange={setKey} />
-          </Field>
-        ))}
-    </Dialog>
-  );
+async function write(bucket: string, { kind, key, hasBucketKey }: Encryption): Promise<void> {
+  const isNamed = kind === "named";
+  if (isNamed && !may("admin:ListMasterKeys")) await checkKey(bucket, key.trim());
+  const wanted = [
+    xml("SSEAlgorithm", isNamed ? "aws:kms" : "AES256"),
+    isNamed && xml("KMSMasterKeyID", key.trim()),
+  ];
+  const rule = xml("Rule", [
+    xml("ApplyServerSideEncryptionByDefault", wanted),
+    xml("BucketKeyEnabled", hasBucketKey),
+  ]);
+  const body = kind ? xml("ServerSideEncryptionConfiguration", [rule]) : undefined;
+  await writePart(bucket, "encryption", body);
+  toast(t.owner.saved(t.owner.encryption));
+}
+
+function askEncryption(scope: Scope, seen: Encryption): void {
+  openForm({
+    title: t.owner.encryption,
+    description: t.owner.encryptionScope,
+    submit: t.owner.save,
+    initial: seen,
+    edits: ({ kind, key }) => [kind, kind === "named" && key],
+    disabled: ({ kind, key }) => kind === "named" && key.trim() === "",
+    fields: ({ values, field }) => (
+      <>
+        <RadioCards
+          label={t.owner.encryptWith}
+          {...field("kind")}
+          options={[
+            { value: "cluster", label: t.owner.clusterKey, hint: t.owner.clusterKeyHint },
+            { value: "named", label: t.owner.namedKey, hint: t.owner.namedKeyHint },
+            { value: "", label: t.owner.noEncryption, hint: t.owner.noEncryptionHint },
+          ]}
+        />
+        {values.kind === "named" &&
+          (may("admin:ListMasterKeys") ? (
+            <KeyChoice {...field("key")} />
+          ) : (
+            <Field label={t.owner.keyName} hint={t.owner.keyNameHint}>
+              <Input required {...field("key")} />
+            </Field>
+          ))}
+      </>
+    ),
+    onSubmit: (wanted) =>
+      replace(scope, { seen, read, show, write: () => write(scope.bucket, wanted) }),
+  });
 }
 
 export function EncryptionSetting({ scope }: { scope: Scope }) {
-  const edit = (seen: Encryption) =>
-    openDialog((close) => <EncryptionDialog scope={scope} seen={seen} onClose={close} />);
   return (
     <StoredSetting title={t.owner.encryption} load={useStored(scope, read)}>
       {(own) => ({
         state: <OnOff isOn={own.kind !== "" || own.byCluster} />,
         explanation: show(own),
         control: scope.info.may.encryption.write && (
-          <ChangeButton what={t.owner.encryption} onClick={() => edit(own)} />
+          <ChangeButton what={t.owner.encryption} onClick={() => askEncryption(scope, own)} />
         ),
       })}
     </StoredSetting>

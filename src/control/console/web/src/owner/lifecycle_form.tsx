@@ -19,6 +19,7 @@ import {
   formatBytes,
   openDialog,
   toast,
+  useForm,
   useLoad,
   visible,
 } from "../ui";
@@ -149,14 +150,10 @@ interface RuleDialogProps {
 
 function RuleDialog({ scope, before, start, onClose }: RuleDialogProps) {
   // What is typed stays when its part of the rule is switched off.
-  const [typed, setTyped] = useState<Rule>(start);
+  const { values: typed, field } = useForm<Rule>(start);
   const [ending, setEnding] = useState(endingOf(start));
   const [endsOld, setEndsOld] = useState((start.oldDays ?? start.kept) !== undefined);
   const [endsUploads, setEndsUploads] = useState(start.uploadDays !== undefined);
-  const field = <Key extends keyof Rule>(key: Key) => ({
-    value: typed[key],
-    onChange: (value: Rule[Key]) => setTyped({ ...typed, [key]: value }),
-  });
   const rule: Rule = {
     ...typed,
     days: ending === "days" ? typed.days : undefined,
@@ -240,12 +237,7 @@ function RuleDialog({ scope, before, start, onClose }: RuleDialogProps) {
         </div>
       )}
       <Disclosure title={t.owner.byTagsOrSize} open={hasConditions(start) || undefined}>
-        <PairsEditor
-          label={t.owner.allTheseTags}
-          add={t.owner.addTag}
-          pairs={typed.tags}
-          onChange={field("tags").onChange}
-        />
+        <PairsEditor label={t.owner.allTheseTags} add={t.owner.addTag} {...field("tags")} />
         <div class="owner-fields">
           <Field optional label={t.owner.larger}>
             <SizeInput {...field("larger")} />

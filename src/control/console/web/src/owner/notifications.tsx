@@ -1,7 +1,5 @@
 // Which changes of a bucket go to which webhook. A rule that another tool has made keeps its form,
 // its ARN and its events, unless the user changes just these.
-import { useState } from "preact/hooks";
-
 import { type Xml, admin, may, xml } from "../api";
 import { NotUpgraded, isBeforeUpgrade } from "../feed/level";
 import { links } from "../router";
@@ -24,6 +22,7 @@ import {
   formatList,
   openDialog,
   toast,
+  useForm,
   useLoad,
   visible,
 } from "../ui";
@@ -98,11 +97,14 @@ interface RuleProps {
 function RuleDialog(props: RuleProps & { before?: Xml; onClose: () => void }) {
   const { scope, webhooks = [], before } = props;
   const stored = ruleOf(before);
-  const [rule, setRule] = useState({
+  const {
+    values: rule,
+    set,
+    field,
+  } = useForm({
     ...stored,
     webhook: stored.webhook || (webhooks[0]?.name ?? ""),
   });
-  const change = (part: Partial<typeof rule>) => setRule({ ...rule, ...part });
   const submit = async () => {
     if (rule.events.length === 0) throw new Error(t.events.noEvent);
     const wanted = xmlOf(rule, before);
@@ -116,7 +118,7 @@ function RuleDialog(props: RuleProps & { before?: Xml; onClose: () => void }) {
       label={wordsFor(event)}
       checked={rule.events.includes(event)}
       onChange={(isOn) =>
-        change({ events: isOn ? [...rule.events, event] : rule.events.filter((e) => e !== event) })
+        set({ events: isOn ? [...rule.events, event] : rule.events.filter((e) => e !== event) })
       }
     />
   );
@@ -134,30 +136,24 @@ function RuleDialog(props: RuleProps & { before?: Xml; onClose: () => void }) {
       <Field label={t.events.webhook} hint={webhooks.length === 0 && t.events.webhookHint}>
         {webhooks.length > 0 ? (
           <Select
-            value={rule.webhook}
-            onChange={(webhook) => change({ webhook })}
+            {...field("webhook")}
             options={[...names].map((value) => ({ value, label: value }))}
           />
         ) : (
-          <Input required value={rule.webhook} onChange={(webhook) => change({ webhook })} />
+          <Input required {...field("webhook")} />
         )}
       </Field>
       <fieldset class="field">
         <legend>{t.events.when}</legend>
         {[...shown].map(box)}
       </fieldset>
-      <FolderField
-        isBeginning
-        bucket={scope.bucket}
-        value={rule.prefix}
-        onChange={(prefix) => change({ prefix })}
-      />
+      <FolderField isBeginning bucket={scope.bucket} {...field("prefix")} />
       <Field optional label={t.events.suffix} hint={t.events.suffixHint}>
-        <Input dir="auto" value={rule.suffix} onChange={(suffix) => change({ suffix })} />
+        <Input dir="auto" {...field("suffix")} />
       </Field>
       <Disclosure title={t.owner.more}>
         <Field optional label={t.owner.ruleName} hint={t.events.idHint}>
-          <Input dir="auto" maxLength={255} value={rule.id} onChange={(id) => change({ id })} />
+          <Input dir="auto" maxLength={255} {...field("id")} />
         </Field>
         <fieldset class="field">
           <legend>{t.events.otherEvents}</legend>

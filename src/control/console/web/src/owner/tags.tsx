@@ -1,9 +1,7 @@
 // The tags of a bucket.
-import { useState } from "preact/hooks";
-
 import { type Xml, xml } from "../api";
 import { t } from "../texts";
-import { Badge, Dialog, Facts, Name, type Pair, PairsEditor, openDialog, toast } from "../ui";
+import { Badge, Facts, Name, type Pair, PairsEditor, openForm, toast } from "../ui";
 import { ChangeButton, type Scope, StoredSetting, replace, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
@@ -30,42 +28,32 @@ function show(tags: readonly Pair[]) {
   );
 }
 
-function TagsDialog({ scope, seen, onClose }: { scope: Scope; seen: Pair[]; onClose: () => void }) {
-  const [tags, setTags] = useState(seen);
-  const write = async () => {
+function askTags(scope: Scope, seen: Pair[]): void {
+  const write = async (tags: Pair[]) => {
     const body = tags.length > 0 ? xml("Tagging", [xml("TagSet", tags.map(tagOf))]) : undefined;
     await writePart(scope.bucket, "tagging", body);
     toast(t.owner.saved(t.owner.tags));
   };
-  return (
-    <Dialog
-      edits={tags}
-      title={t.owner.bucketTags}
-      submit={t.owner.save}
-      onClose={onClose}
-      onSubmit={() => replace(scope, { seen, read, show, write })}
-    >
-      <PairsEditor
-        label={t.owner.tags}
-        add={t.owner.addTag}
-        most={MOST_TAGS}
-        pairs={tags}
-        onChange={setTags}
-      />
-    </Dialog>
-  );
+  openForm({
+    title: t.owner.bucketTags,
+    submit: t.owner.save,
+    initial: { tags: seen },
+    edits: true,
+    fields: ({ field }) => (
+      <PairsEditor label={t.owner.tags} add={t.owner.addTag} most={MOST_TAGS} {...field("tags")} />
+    ),
+    onSubmit: ({ tags }) => replace(scope, { seen, read, show, write: () => write(tags) }),
+  });
 }
 
 export function TagsSetting({ scope }: { scope: Scope }) {
-  const edit = (seen: Pair[]) =>
-    openDialog((close) => <TagsDialog scope={scope} seen={seen} onClose={close} />);
   return (
     <StoredSetting title={t.owner.tags} load={useStored(scope, read)}>
       {(tags) => ({
         state: tags.length === 0 && <Badge>{t.owner.none}</Badge>,
         explanation: t.owner.tagsMean,
         control: scope.info.may.tags.write && (
-          <ChangeButton what={t.owner.tags} onClick={() => edit(tags)} />
+          <ChangeButton what={t.owner.tags} onClick={() => askTags(scope, tags)} />
         ),
         children: tags.length > 0 && show(tags),
       })}

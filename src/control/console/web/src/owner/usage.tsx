@@ -1,11 +1,8 @@
 // What a bucket holds, and its quota.
-import { useState } from "preact/hooks";
-
 import { admin, call, may } from "../api";
 import { t } from "../texts";
 import {
   Badge,
-  Dialog,
   Field,
   Meter,
   Notice,
@@ -15,7 +12,7 @@ import {
   changedFields,
   formatBytes,
   formatCount,
-  openDialog,
+  openForm,
   toast,
 } from "../ui";
 import { NumberInput } from "./number_input";
@@ -95,58 +92,43 @@ function limitWords({ bytes, objects }: Limits): string {
   return parts.filter(Boolean).join(", ") || t.owner.none;
 }
 
-function QuotaDialog({
-  scope,
-  usage,
-  onClose,
-}: {
-  scope: Scope;
-  usage: Usage;
-  onClose: () => void;
-}) {
+function askQuota(scope: Scope, usage: Usage): void {
   const seen = limitsOf(usage);
-  const [limits, setLimits] = useState(seen);
-  const write = async () => {
-    const changed = changedFields(seen, limits);
-    const remove = (["bytes", "objects"] as const).filter(
-      (name) => name in changed && limits[name] === undefined,
-    );
-    await admin("POST /v1/quotas/set", { of: "bucket", name: scope.bucket, ...changed, remove });
-    scope.changed();
-    toast(t.owner.saved(t.owner.quota));
-  };
-  const isBelow =
-    (limits.bytes ?? Infinity) < (usage.bytes ?? 0) ||
-    (limits.objects ?? Infinity) < (usage.versions ?? 0);
-  return (
-    <Dialog
-      edits={limits}
-      title={t.owner.quota}
-      description={t.owner.quotaEmpty}
-      submit={t.owner.save}
-      onClose={onClose}
-      onSubmit={write}
-    >
-      <Field optional label={t.owner.mostSize} hint={t.owner.sizeMeans}>
-        <SizeInput value={limits.bytes} onChange={(bytes) => setLimits({ ...limits, bytes })} />
-      </Field>
-      <Field optional label={t.owner.mostFiles} hint={t.owner.mostFilesHint}>
-        <NumberInput
-          min={0}
-          max={Math.max(Number.MAX_SAFE_INTEGER, seen.objects ?? 0)}
-          value={limits.objects}
-          onChange={(objects) => setLimits({ ...limits, objects })}
-        />
-      </Field>
-      {isBelow && <Notice tone="warning">{t.owner.quotaBelow}</Notice>}
-    </Dialog>
-  );
+  const mostObjects = Math.max(Number.MAX_SAFE_INTEGER, seen.objects ?? 0);
+  const isBelow = ({ bytes, objects }: Limits) =>
+    (bytes ?? Infinity) < (usage.bytes ?? 0) || (objects ?? Infinity) < (usage.versions ?? 0);
+  openForm({
+    title: t.owner.quota,
+    description: t.owner.quotaEmpty,
+    submit: t.owner.save,
+    initial: seen,
+    edits: true,
+    fields: ({ values, field }) => (
+      <>
+        <Field optional label={t.owner.mostSize} hint={t.owner.sizeMeans}>
+          <SizeInput {...field("bytes")} />
+        </Field>
+        <Field optional label={t.owner.mostFiles} hint={t.owner.mostFilesHint}>
+          <NumberInput min={0} max={mostObjects} {...field("objects")} />
+        </Field>
+        {isBelow(values) && <Notice tone="warning">{t.owner.quotaBelow}</Notice>}
+      </>
+    ),
+    onSubmit: async (limits) => {
+      const changed = changedFields(seen, limits);
+      const remove = (["bytes", "objects"] as const).filter(
+        (name) => name in changed && limits[name] === undefined,
+      );
+      await admin("POST /v1/quotas/set", { of: "bucket", name: scope.bucket, ...changed, remove });
+      scope.changed();
+      toast(t.owner.saved(t.owner.quota));
+    },
+  });
 }
 
 export function QuotaSetting({ scope, usage }: { scope: Scope; usage: Usage }) {
   const maySet = may("admin:SetQuota");
-  const open = () =>
-    openDialog((close) => <QuotaDialog scope={scope} usage={usage} onClose={close} />);
+  const open = () => askQuota(scope, usage);
   return (
     <Setting
       title={t.owner.quota}

@@ -1,6 +1,4 @@
 // Whether a bucket takes replicas from another Hamster.
-import { useState } from "preact/hooks";
-
 import { admin, may } from "../api";
 import { OnOff, type Scope } from "../owner/scope";
 import { t } from "../texts";
@@ -8,7 +6,6 @@ import {
   Button,
   Checkbox,
   Code,
-  Dialog,
   Disclosure,
   Field,
   Input,
@@ -16,7 +13,8 @@ import {
   Setting,
   Settings,
   confirm,
-  openDialog,
+  openForm,
+  showMessage,
   toast,
   visible,
 } from "../ui";
@@ -24,58 +22,54 @@ import {
 /** The user that the server makes and permits by itself. */
 const USUAL_USER = "replication";
 
-function SenderPair(props: { id: string; secret: string; onClose: () => void }) {
-  const [isShown, setShown] = useState(false);
-  return (
-    <Dialog
-      title={t.replication.pairTitle}
-      description={t.replication.pairAbout}
-      dismiss={t.access.done}
-      onClose={props.onClose}
-    >
-      <Code titled label={t.access.accessKey} text={props.id} />
-      <Secret label={t.access.secretKey} text={props.secret} isShown={isShown} onShow={setShown} />
-    </Dialog>
+function showSenderPair(id: string, secret: string): void {
+  showMessage(
+    {
+      title: t.replication.pairTitle,
+      description: t.replication.pairAbout,
+      dismiss: t.access.done,
+    },
+    <>
+      <Code titled label={t.access.accessKey} text={id} />
+      <Secret label={t.access.secretKey} text={secret} />
+    </>,
   );
 }
 
-function AcceptDialog({ scope, onClose }: { scope: Scope; onClose: () => void }) {
+function askAccept(scope: Scope): void {
   const before = scope.info.replicas;
-  const [user, setUser] = useState(before && before.user !== USUAL_USER ? before.user : "");
-  const [unlocks, setUnlocks] = useState(before?.unlocks ?? false);
-  const submit = async () => {
-    const request = { bucket: scope.bucket, user: user.trim() || undefined, unlocks };
-    const accepted = await admin("POST /v1/replication/accept", request);
-    scope.changed();
-    const { access_key_id: id, secret_access_key: secret } = accepted;
-    if (id && secret)
-      void openDialog((close) => <SenderPair id={id} secret={secret} onClose={close} />);
-    else toast(t.replication.accepted(visible(accepted.user)));
-  };
-  return (
-    <Dialog
-      edits={before?.user ? [user, unlocks] : undefined}
-      title={t.replication.accept}
-      description={t.replication.acceptHint}
-      submit={t.owner.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      {scope.info.has_lock !== false && (
-        <Checkbox
-          label={t.replication.unlocks}
-          hint={t.replication.unlocksHint}
-          checked={unlocks}
-          onChange={setUnlocks}
-        />
-      )}
-      <Disclosure title={t.store.advanced} open={!!before?.user && before.user !== USUAL_USER}>
-        <Field optional label={t.replication.acceptUser} hint={t.replication.acceptUserHint}>
-          <Input value={user} onChange={setUser} />
-        </Field>
-      </Disclosure>
-    </Dialog>
-  );
+  const ownUser = before && before.user !== USUAL_USER ? before.user : "";
+  openForm({
+    title: t.replication.accept,
+    description: t.replication.acceptHint,
+    submit: t.owner.save,
+    initial: { user: ownUser, unlocks: before?.unlocks ?? false },
+    edits: !!before?.user,
+    fields: ({ field, checkbox }) => (
+      <>
+        {scope.info.has_lock !== false && (
+          <Checkbox
+            label={t.replication.unlocks}
+            hint={t.replication.unlocksHint}
+            {...checkbox("unlocks")}
+          />
+        )}
+        <Disclosure title={t.store.advanced} open={!!ownUser}>
+          <Field optional label={t.replication.acceptUser} hint={t.replication.acceptUserHint}>
+            <Input {...field("user")} />
+          </Field>
+        </Disclosure>
+      </>
+    ),
+    onSubmit: async ({ user, unlocks }) => {
+      const request = { bucket: scope.bucket, user: user.trim() || undefined, unlocks };
+      const accepted = await admin("POST /v1/replication/accept", request);
+      scope.changed();
+      const { access_key_id: id, secret_access_key: secret } = accepted;
+      if (id && secret) showSenderPair(id, secret);
+      else toast(t.replication.accepted(visible(accepted.user)));
+    },
+  });
 }
 
 export function AcceptSetting({ scope, hasVersions }: { scope: Scope; hasVersions: boolean }) {
@@ -83,7 +77,6 @@ export function AcceptSetting({ scope, hasVersions }: { scope: Scope; hasVersion
   const { replicas } = scope.info;
   const steers = may("admin:AcceptReplicas");
   if (!replicas && !steers) return null;
-  const accept = () => openDialog((close) => <AcceptDialog scope={scope} onClose={close} />);
   const off = () =>
     confirm({
       title: t.replication.askOff,
@@ -98,7 +91,7 @@ export function AcceptSetting({ scope, hasVersions }: { scope: Scope; hasVersion
   const control = steers && (
     <>
       {hasVersions && (
-        <Button onClick={() => void accept()}>
+        <Button onClick={() => askAccept(scope)}>
           {replicas?.user ? t.owner.change : t.owner.switchOn}
         </Button>
       )}

@@ -1,7 +1,6 @@
 // Replication in the settings of a bucket. An administrator adds a rule through the admin API,
 // which tries the other bucket first; an owner through S3.
 import type { RemoteInfo } from "api-types";
-import { useState } from "preact/hooks";
 
 import { type Xml, admin, may, xml } from "../api";
 import { EVERY_MS } from "../operator/status";
@@ -13,7 +12,6 @@ import {
   Badge,
   Button,
   Checkbox,
-  Dialog,
   Empty,
   Field,
   Input,
@@ -24,7 +22,7 @@ import {
   Select,
   confirm,
   formatList,
-  openDialog,
+  openForm,
   toast,
   useLoad,
   visible,
@@ -69,50 +67,52 @@ async function addThroughS3(scope: Scope, rule: NewRule): Promise<void> {
   await changeRule(scope, "replication", { after });
 }
 
-function RuleDialog(props: { scope: Scope; remotes?: RemoteInfo[]; onClose: () => void }) {
-  const { scope, remotes } = props;
-  const { bucket } = scope;
-  const [remote, setRemote] = useState(remotes?.[0]?.name ?? "");
-  const [there, setThere] = useState(bucket);
-  const [prefix, setPrefix] = useState("");
-  const [markers, setMarkers] = useState(false);
-  const submit = async () => {
-    const rule = { remote: remote.trim(), remote_bucket: there.trim(), prefix, markers };
-    if (!may("admin:SetReplication")) {
-      await addThroughS3(scope, rule);
-      return toast(t.replication.added);
-    }
-    const added = await admin("POST /v1/replication/add", { bucket, ...rule });
-    toast(added.is_hamster ? t.replication.added : t.replication.addedOther);
-    scope.changed();
-  };
-  return (
-    <Dialog title={t.owner.addRule} submit={t.owner.save} onSubmit={submit} onClose={props.onClose}>
-      <Field label={t.replication.remote} hint={!remotes && t.replication.remoteHint}>
-        {remotes ? (
-          <Select
-            value={remote}
-            onChange={setRemote}
-            options={remotes.map(({ name }) => ({ value: name, label: name }))}
-          />
-        ) : (
-          <Input required value={remote} onChange={setRemote} />
-        )}
-      </Field>
-      <Field label={t.replication.remoteBucket} hint={t.replication.remoteBucketHint}>
-        <Input required value={there} onChange={setThere} />
-      </Field>
-      <Field optional label={t.replication.prefix}>
-        <Input value={prefix} onChange={setPrefix} />
-      </Field>
-      <Checkbox
-        label={t.replication.markers}
-        hint={t.replication.markersHint}
-        checked={markers}
-        onChange={setMarkers}
-      />
-    </Dialog>
-  );
+async function addRule(scope: Scope, typed: NewRule): Promise<void> {
+  const rule = { ...typed, remote: typed.remote.trim(), remote_bucket: typed.remote_bucket.trim() };
+  if (!may("admin:SetReplication")) {
+    await addThroughS3(scope, rule);
+    return toast(t.replication.added);
+  }
+  const added = await admin("POST /v1/replication/add", { bucket: scope.bucket, ...rule });
+  toast(added.is_hamster ? t.replication.added : t.replication.addedOther);
+  scope.changed();
+}
+
+function askRule(scope: Scope, remotes: RemoteInfo[] | undefined): void {
+  const options = remotes?.map(({ name }) => ({ value: name, label: name }));
+  openForm<NewRule>({
+    title: t.owner.addRule,
+    submit: t.owner.save,
+    initial: {
+      remote: remotes?.[0]?.name ?? "",
+      remote_bucket: scope.bucket,
+      prefix: "",
+      markers: false,
+    },
+    fields: ({ field, checkbox }) => (
+      <>
+        <Field label={t.replication.remote} hint={!options && t.replication.remoteHint}>
+          {options ? (
+            <Select options={options} {...field("remote")} />
+          ) : (
+            <Input required {...field("remote")} />
+          )}
+        </Field>
+        <Field label={t.replication.remoteBucket} hint={t.replication.remoteBucketHint}>
+          <Input required {...field("remote_bucket")} />
+        </Field>
+        <Field optional label={t.replication.prefix}>
+          <Input {...field("prefix")} />
+        </Field>
+        <Checkbox
+          label={t.replication.markers}
+          hint={t.replication.markersHint}
+          {...checkbox("markers")}
+        />
+      </>
+    ),
+    onSubmit: (rule) => addRule(scope, rule),
+  });
 }
 
 function RuleRow({ scope, stored }: { scope: Scope; stored: Xml }) {
@@ -207,10 +207,8 @@ export function BucketReplication({ scope }: { scope: Scope }) {
   const remotes = listed.data?.remotes;
   const hasVersions = (scope.info.versioning ?? "enabled") === "enabled";
   const adds = may("admin:SetReplication") || (rights.read && rights.write);
-  const open = () =>
-    openDialog((close) => <RuleDialog scope={scope} remotes={remotes} onClose={close} />);
   const add = adds && hasVersions && !listed.loading && remotes?.length !== 0 && (
-    <Button kind="primary" icon="plus" onClick={() => void open()}>
+    <Button kind="primary" icon="plus" onClick={() => askRule(scope, remotes)}>
       {t.owner.addRule}
     </Button>
   );

@@ -1,6 +1,5 @@
 // The remotes. The server never tells a secret key or a CA, so the form sends only new ones.
 import type { RemoteInfo } from "api-types";
-import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
 import {
@@ -17,21 +16,21 @@ import { t } from "../texts";
 import {
   Button,
   Checkbox,
-  Dialog,
   Disclosure,
   Empty,
-  Field,
-  Input,
+  type FormState,
   Loaded,
   Menu,
   Name,
+  PlainNameField,
   Section,
   Table,
   changedFields,
   confirm,
   formatCount,
-  openDialog,
+  openForm,
   sentenceOf,
+  showMessage,
   toast,
   useLoad,
 } from "../ui";
@@ -41,67 +40,51 @@ function storeOf(remote: RemoteInfo): OtherStore {
   return { ...NO_STORE, url, region, isVirtualHosted, limit };
 }
 
-function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => void }) {
-  const [name, setName] = useState(before?.name ?? "");
-  const [store, setStore] = useState(before ? storeOf(before) : NO_STORE);
-  const [dropsCa, setDropsCa] = useState(false);
-  const [accepted, setAccepted] = useState(before?.accepted ?? []);
-  const isNewUrl = store.url.trim() !== before?.url;
-  const submit = async () => {
-    const saved = await change(before ? "POST /v1/remotes/set" : "POST /v1/remotes/add", {
-      name: name.trim(),
-      url: isNewUrl ? store.url.trim() : undefined,
-      access_key_id: store.accessKey.trim() || undefined,
-      secret_access_key: store.secretKey.trim() || undefined,
-      session_token: store.sessionToken.trim() || undefined,
-      ca: store.ca.trim() || (dropsCa ? "" : undefined),
-      ...changedFields(before, {
-        region: store.region.trim(),
-        virtual_hosted: store.isVirtualHosted,
-        bytes_per_second: store.limit,
-      }),
-      accept:
-        accepted.join() === (before?.accepted.join() ?? "") ? undefined : ["none", ...accepted],
-    });
-    if (!saved.warning) return toast(t.replication.saved(saved.name));
-    const why = <p class="replication-text">{sentenceOf(saved.warning)}</p>;
-    void openDialog((close) => (
-      <Dialog title={t.replication.savedBut(saved.name)} description={why} onClose={close} />
-    ));
-  };
+interface Remote extends OtherStore {
+  name: string;
+  dropsCa: boolean;
+  accepted: string[];
+}
+
+async function save(remote: Remote, before?: RemoteInfo): Promise<void> {
+  const { accepted } = remote;
+  const url = remote.url.trim();
+  const saved = await change(before ? "POST /v1/remotes/set" : "POST /v1/remotes/add", {
+    name: remote.name.trim(),
+    url: url === before?.url ? undefined : url,
+    access_key_id: remote.accessKey.trim() || undefined,
+    secret_access_key: remote.secretKey.trim() || undefined,
+    session_token: remote.sessionToken.trim() || undefined,
+    ca: remote.ca.trim() || (remote.dropsCa ? "" : undefined),
+    ...changedFields(before, {
+      region: remote.region.trim(),
+      virtual_hosted: remote.isVirtualHosted,
+      bytes_per_second: remote.limit,
+    }),
+    accept: accepted.join() === (before?.accepted.join() ?? "") ? undefined : ["none", ...accepted],
+  });
+  if (!saved.warning) return toast(t.replication.saved(saved.name));
+  showMessage({
+    title: t.replication.savedBut(saved.name),
+    description: <p class="replication-text">{sentenceOf(saved.warning)}</p>,
+  });
+}
+
+function RemoteFields({ form, before }: { form: FormState<Remote>; before?: RemoteInfo }) {
+  const { values, field, checkbox, set } = form;
+  const { accepted } = values;
   return (
-    <Dialog
-      edits={before && [store, dropsCa, accepted]}
-      title={before ? t.replication.changeRemote(before.name) : t.replication.addRemote}
-      submit={t.owner.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      {!before && (
-        <Field
-          label={t.ui.name}
-          hint={t.replication.nameHint}
-          error={!/^[\w.-]*$/.test(name.trim()) && t.webhooks.badName}
-        >
-          <Input required maxLength={64} value={name} onChange={setName} />
-        </Field>
-      )}
+    <>
+      {!before && <PlainNameField hint={t.replication.nameHint} {...field("name")} />}
       <AddressAndKeys
-        store={store}
-        onChange={setStore}
-        needsKeys={isNewUrl}
+        form={form}
+        needsKeys={values.url.trim() !== before?.url}
         keysHint={before ? t.replication.keysKept : t.replication.keysHint}
       />
-      <LimitField limit={store.limit} onChange={(limit) => setStore({ ...store, limit })} />
+      <LimitField {...field("limit")} />
       <Disclosure title={t.store.advanced}>
-        <RareFields
-          store={store}
-          onChange={setStore}
-          caHint={before?.has_ca ? t.replication.keptHint : undefined}
-        >
-          {before?.has_ca && (
-            <Checkbox label={t.replication.dropCa} checked={dropsCa} onChange={setDropsCa} />
-          )}
+        <RareFields form={form} caHint={before?.has_ca ? t.replication.keptHint : undefined}>
+          {before?.has_ca && <Checkbox label={t.replication.dropCa} {...checkbox("dropsCa")} />}
         </RareFields>
       </Disclosure>
       <Disclosure title={t.replication.acceptedDifferences}>
@@ -111,27 +94,34 @@ function RemoteForm({ before, onClose }: { before?: RemoteInfo; onClose: () => v
             label={label}
             checked={accepted.includes(kind)}
             onChange={(on) =>
-              setAccepted(on ? [...accepted, kind] : accepted.filter((one) => one !== kind))
+              set({ accepted: on ? [...accepted, kind] : accepted.filter((one) => one !== kind) })
             }
           />
         ))}
       </Disclosure>
-    </Dialog>
+    </>
   );
 }
 
 function askRemote(before?: RemoteInfo): void {
-  void openDialog((close) => <RemoteForm before={before} onClose={close} />);
+  openForm<Remote>({
+    title: before ? t.replication.changeRemote(before.name) : t.replication.addRemote,
+    submit: t.owner.save,
+    initial: {
+      ...(before ? storeOf(before) : NO_STORE),
+      name: before?.name ?? "",
+      dropsCa: false,
+      accepted: before?.accepted ?? [],
+    },
+    edits: !!before,
+    fields: (form) => <RemoteFields form={form} before={before} />,
+    onSubmit: (remote) => save(remote, before),
+  });
 }
 
 function askRemove({ name, links }: RemoteInfo): void {
   const title = t.replication.askRemove(name);
-  if (links > 0) {
-    void openDialog((close) => (
-      <Dialog title={title} description={t.replication.inUse} onClose={close} />
-    ));
-    return;
-  }
+  if (links > 0) return showMessage({ title, description: t.replication.inUse });
   void confirm({
     title,
     body: t.replication.removeMeans,

@@ -1,6 +1,5 @@
 // What a bucket of the second site allows without consent.
 import type { SiteAllowance } from "api-types";
-import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
 import { change, changes } from "../operator/status";
@@ -9,14 +8,13 @@ import { t } from "../texts";
 import {
   Button,
   Checkbox,
-  Dialog,
   Field,
   Input,
   Loaded,
   Name,
   Section,
   Table,
-  openDialog,
+  openForm,
   useLoad,
 } from "../ui";
 
@@ -31,46 +29,40 @@ const NOTHING: Allowance = {
   deletes: false,
 };
 
-interface AllowProps {
-  /** What the buckets allow now. */
-  all: readonly SiteAllowance[];
-  before?: SiteAllowance;
-  onClose: () => void;
-}
-
-function AllowDialog({ all, before, onClose }: AllowProps) {
-  const [typed, setTyped] = useState<Partial<Allowance>>({ ...before });
-  const stored = all.find(({ bucket }) => bucket === typed.bucket?.trim());
-  const allowed = { ...NOTHING, ...stored, ...typed };
-  const submit = () => change("POST /v1/site/allow", { ...allowed, bucket: allowed.bucket.trim() });
-  return (
-    <Dialog
-      edits={before && allowed}
-      title={before ? t.sites.changeAllowed(before.bucket) : t.sites.allow}
-      description={t.sites.allowMeans}
-      submit={t.owner.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      {!before && (
-        <Field label={t.sites.bucket}>
-          <Input
-            required
-            value={allowed.bucket}
-            onChange={(bucket) => setTyped({ ...typed, bucket })}
+/** `all` is what the buckets allow now. A box that the user has not touched shows that. */
+function askAllowance(all: readonly SiteAllowance[], before?: SiteAllowance): void {
+  const completed = (typed: Partial<Allowance>) => {
+    const stored = all.find(({ bucket }) => bucket === typed.bucket?.trim());
+    return { ...NOTHING, ...stored, ...typed };
+  };
+  openForm<Partial<Allowance>>({
+    title: before ? t.sites.changeAllowed(before.bucket) : t.sites.allow,
+    description: t.sites.allowMeans,
+    submit: t.owner.save,
+    initial: { ...before },
+    edits: before && completed,
+    fields: ({ values, field, checkbox }) => (
+      <>
+        {!before && (
+          <Field label={t.sites.bucket}>
+            <Input required {...field("bucket")} value={completed(values).bucket} />
+          </Field>
+        )}
+        {KINDS.map((kind) => (
+          <Checkbox
+            key={kind}
+            label={t.sites.allowances[kind]}
+            {...checkbox(kind)}
+            checked={completed(values)[kind]}
           />
-        </Field>
-      )}
-      {KINDS.map((kind) => (
-        <Checkbox
-          key={kind}
-          label={t.sites.allowances[kind]}
-          checked={allowed[kind]}
-          onChange={(isOn) => setTyped({ ...typed, [kind]: isOn })}
-        />
-      ))}
-    </Dialog>
-  );
+        ))}
+      </>
+    ),
+    onSubmit: (typed) => {
+      const allowed = completed(typed);
+      return change("POST /v1/site/allow", { ...allowed, bucket: allowed.bucket.trim() });
+    },
+  });
 }
 
 export function Allowances() {
@@ -78,22 +70,20 @@ export function Allowances() {
     refresh: useStore(changes),
   });
   const all = load.data?.buckets ?? [];
-  const askAllow = (before?: SiteAllowance) =>
-    void openDialog((close) => <AllowDialog all={all} before={before} onClose={close} />);
   const steers = load.hasData && may("admin:AllowAtSite");
   const edit = (one: SiteAllowance) => (
     <Button
       small
       icon="edit"
       label={t.sites.changeAllowed(one.bucket)}
-      onClick={() => askAllow(one)}
+      onClick={() => askAllowance(all, one)}
     />
   );
   return (
     <Section
       title={t.sites.allowed}
       description={t.sites.allowedAbout}
-      actions={steers && <Button onClick={() => askAllow()}>{t.sites.allow}</Button>}
+      actions={steers && <Button onClick={() => askAllowance(all)}>{t.sites.allow}</Button>}
     >
       <Loaded load={load}>
         {({ buckets }) =>

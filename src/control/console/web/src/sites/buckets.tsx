@@ -1,6 +1,5 @@
 // The buckets of the first site: those that follow, and those that do not.
 import type { SiteStatus } from "api-types";
-import { useState } from "preact/hooks";
 
 import { admin, may } from "../api";
 import { EVERY_MS, change, changes } from "../operator/status";
@@ -11,7 +10,6 @@ import { t } from "../texts";
 import {
   Badge,
   Button,
-  Dialog,
   Empty,
   Field,
   Input,
@@ -22,29 +20,24 @@ import {
   Table,
   confirm,
   openDialog,
+  openForm,
   useLoad,
 } from "../ui";
 import { Comparison } from "./comparison";
 
-function LeaveOutDialog({ name, onClose }: { name: string; onClose: () => void }) {
-  const [bucket, setBucket] = useState(name);
-  return (
-    <Dialog
-      title={t.sites.leaveOutOne}
-      description={t.sites.leaveOutMeans}
-      submit={t.sites.leaveOut}
-      onSubmit={() => change("POST /v1/site/leave-out", { bucket: bucket.trim() })}
-      onClose={onClose}
-    >
-      <Field label={t.sites.bucket}>
-        <Input required value={bucket} onChange={setBucket} />
-      </Field>
-    </Dialog>
-  );
-}
-
 function askLeaveOut(name: string): void {
-  void openDialog((close) => <LeaveOutDialog name={name} onClose={close} />);
+  openForm({
+    title: t.sites.leaveOutOne,
+    description: t.sites.leaveOutMeans,
+    submit: t.sites.leaveOut,
+    initial: { bucket: name },
+    fields: ({ field }) => (
+      <Field label={t.sites.bucket}>
+        <Input required {...field("bucket")} />
+      </Field>
+    ),
+    onSubmit: ({ bucket }) => change("POST /v1/site/leave-out", { bucket: bucket.trim() }),
+  });
 }
 
 function askTakeIn(bucket: string): void {

@@ -20,10 +20,10 @@ import {
   toast,
 } from "../ui";
 import { compareAll } from "./comparison";
-import { CaField, type DialogProps, FollowDialog, WayDialog, showOutcome } from "./pairing";
+import { CaField, askFollow, askWay, showOutcome } from "./pairing";
 
 /** The server first answers what may be missing. Only who has seen that can agree. */
-function PromoteDialog({ site, onClose }: DialogProps) {
+function PromoteDialog({ site, onClose }: { site: SiteStatus; onClose: () => void }) {
   const [url, setUrl] = useState("");
   const [ca, setCa] = useState("");
   const [missing, setMissing] = useState<string[] | undefined>(undefined);
@@ -54,7 +54,7 @@ function PromoteDialog({ site, onClose }: DialogProps) {
         <Input inputMode="url" placeholder={t.sites.addressSample} value={url} onChange={setUrl} />
       </Field>
       <Disclosure title={t.store.advanced}>
-        <CaField ca={ca} onChange={setCa} />
+        <CaField value={ca} onChange={setCa} />
       </Disclosure>
       {missing && (
         <>
@@ -98,22 +98,20 @@ function askUnpair(): void {
 
 /** The most likely one comes first. */
 function stepsOf(site: SiteStatus) {
-  const opening = (Form: typeof WayDialog, isNew?: boolean) => () =>
-    void openDialog((close) => <Form site={site} isNew={isNew} onClose={close} />);
+  const askPromote = () =>
+    void openDialog((close) => <PromoteDialog site={site} onClose={close} />);
   const step = (action: AdminAction, label: string, onSelect: () => void) =>
     may(action) && { label, onSelect };
-  const lead = step(
-    "admin:PairSite",
-    site.role === "alone" ? t.sites.lead : t.sites.leadAnew,
-    opening(WayDialog, true),
+  const lead = step("admin:PairSite", site.role === "alone" ? t.sites.lead : t.sites.leadAnew, () =>
+    askWay(site, true),
   );
   const follow = step(
     "admin:PairSite",
     site.role === "second" ? t.sites.followAnew : t.sites.follow,
-    opening(FollowDialog),
+    () => askFollow(site),
   );
-  const way = step("admin:SetSite", t.sites.changeWay, opening(WayDialog));
-  const promote = step("admin:PromoteSite", t.sites.promote, opening(PromoteDialog));
+  const way = step("admin:SetSite", t.sites.changeWay, () => askWay(site, false));
+  const promote = step("admin:PromoteSite", t.sites.promote, askPromote);
   const unpair = step("admin:UnpairSite", t.sites.unpair, askUnpair);
   const handOver = step("admin:HandOverSite", t.sites.handOver, () => askHandOver(site, false));
   const takeBack = step("admin:HandOverSite", t.sites.takeBack, () => askHandOver(site, true));

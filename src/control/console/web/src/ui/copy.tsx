@@ -75,12 +75,15 @@ export function Code({ text, label, titled, shown = text }: CodeProps) {
 }
 
 interface SecretProps extends Pick<CodeProps, "text" | "label"> {
-  isShown: boolean;
-  onShow: (isShown: boolean) => void;
+  /** For a parent that shows the secret elsewhere, too. Give both or neither. */
+  isShown?: boolean;
+  onShow?: (isShown: boolean) => void;
 }
 
 /** A secret that the server tells only once. */
-export function Secret({ text, label, isShown, onShow }: SecretProps) {
+export function Secret(props: SecretProps) {
+  const [isShownHere, showHere] = useState(false);
+  const { text, label, isShown = isShownHere, onShow = showHere } = props;
   return (
     <div class="field" role="group" aria-label={label}>
       <div class="field-label">{label}</div>

@@ -145,6 +145,17 @@ export function Dialogs() {
   return useStore(opened).map(({ key, content }) => <Fragment key={key}>{content}</Fragment>);
 }
 
+type Message = Pick<DialogProps, "title" | "description" | "dismiss">;
+
+/** Opens a dialog that only tells something. */
+export function showMessage(message: Message, body?: ComponentChildren): void {
+  void openDialog((close) => (
+    <Dialog {...message} onClose={close}>
+      {body}
+    </Dialog>
+  ));
+}
+
 interface Question {
   title: string;
   /** What will happen, and whether it can be undone. */

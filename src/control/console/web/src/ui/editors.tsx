@@ -70,7 +70,7 @@ export interface Pair {
 
 interface PairsEditorProps {
   label: string;
-  pairs: readonly Pair[];
+  value: readonly Pair[];
   onChange: (pairs: Pair[]) => void;
   /** The text of the button: "Add a tag". */
   add: string;
@@ -78,7 +78,8 @@ interface PairsEditorProps {
 }
 
 /** Its form cannot be sent while a name is empty or there twice. */
-export function PairsEditor({ label, pairs, onChange, add, most = Infinity }: PairsEditorProps) {
+export function PairsEditor(props: PairsEditorProps) {
+  const { label, value: pairs, onChange, add, most = Infinity } = props;
   const ref = useRef<HTMLFieldSetElement>(null);
   const focusNext = useRef<string | undefined>(undefined);
   useLayoutEffect(() => {

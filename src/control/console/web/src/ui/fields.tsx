@@ -82,6 +82,11 @@ export function Input({ onChange, label, mono, class: more, ...rest }: InputProp
   );
 }
 
+/** For a secret that the browser must not fill in with a password that it has saved. */
+export function PasswordInput(props: InputProps) {
+  return <Input type="password" autocomplete="new-password" {...props} />;
+}
+
 /** Its label is its placeholder, too. */
 export function SearchInput(props: InputProps & { label: string }) {
   return (
@@ -103,6 +108,16 @@ export function TextArea(props: TextProps & Omit<TextareaHTMLAttributes, keyof T
       class={classes("input", mono && "mono", more)}
       onInput={(event) => onChange(event.currentTarget.value)}
     />
+  );
+}
+
+/** The name of a new webhook or remote, which becomes a part of an ARN. */
+export function PlainNameField({ hint, ...control }: TextProps & { hint: string }) {
+  const isPlain = /^[\w.-]*$/.test(control.value.trim());
+  return (
+    <Field label={t.ui.name} hint={hint} error={!isPlain && t.webhooks.badName}>
+      <Input required maxLength={64} {...control} />
+    </Field>
   );
 }
 

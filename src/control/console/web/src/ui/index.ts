@@ -14,6 +14,7 @@ export * from "./copy";
 export * from "./dialog";
 export * from "./editors";
 export * from "./fields";
+export * from "./form";
 export * from "./format";
 export * from "./icon";
 export * from "./layout";
