@@ -20,7 +20,7 @@ import {
   formatCount,
   openForm,
   useAction,
-  useLoad,
+  useAdmin,
 } from "../ui";
 import { change, useChanges } from "./changes";
 import { Overview, someOf } from "./listing";
@@ -196,7 +196,7 @@ function Export() {
 }
 
 export function ClusterSettings() {
-  const load = useLoad((signal) => admin("GET /v1/settings", {}, signal), [], useChanges());
+  const load = useAdmin("GET /v1/settings", {}, useChanges());
   return (
     <Overview part="settings" about={t.access.settingsAbout}>
       <Loaded load={load}>

@@ -3,14 +3,11 @@ import { admin, may } from "../api";
 import { OnOff, StoredSetting } from "../owner/scope";
 import { href } from "../router";
 import { t } from "../texts";
-import { ErrorBox, LinkButton, Notice, Setting, Switch, useAction, useLoad } from "../ui";
+import { ErrorBox, LinkButton, Notice, Setting, Switch, useAction, useAdmin } from "../ui";
 import { isBeforeUpgrade } from "./level";
 
 export function ReadsSetting({ bucket }: { bucket: string }) {
-  const load = useLoad(
-    (signal) => admin("POST /v1/audit/reads", { bucket, do: "look" }, signal),
-    [bucket],
-  );
+  const load = useAdmin("POST /v1/audit/reads", { bucket, do: "look" });
   const toggle = useAction(async (isOn: boolean) => {
     await admin("POST /v1/audit/reads", { bucket, do: isOn ? "on" : "off" });
     load.reload();

@@ -1,11 +1,10 @@
 // The webhooks: the receivers to which buckets may send their events, and how far each is.
 import type { WebhookInfo } from "api-types";
 
-import { admin, may } from "../api";
-import { changes } from "../operator/status";
+import { may } from "../api";
+import { useLive } from "../operator/status";
 import { Manual } from "../operator/words";
 import { go, links } from "../router";
-import { useStore } from "../store";
 import { t } from "../texts";
 import {
   Button,
@@ -19,7 +18,6 @@ import {
   formatCount,
   formatDuration,
   sentenceOf,
-  useLoad,
 } from "../ui";
 import { FeedLoaded } from "./level";
 import { askWebhook } from "./webhook_form";
@@ -90,10 +88,7 @@ function WebhookTable({ webhooks, open }: { webhooks: WebhookInfo[]; open?: stri
 }
 
 export function Webhooks({ path: [open, ...rest] }: { path: readonly string[] }) {
-  const load = useLoad((signal) => admin("GET /v1/webhooks", {}, signal), [], {
-    every: EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("GET /v1/webhooks", {}, EVERY_MS);
   if (rest.length > 0) return <NotFound />;
   const shown = load.data?.webhooks.find(({ name }) => name === open);
   const add = load.hasData && may("admin:PutWebhook") && (

@@ -3,13 +3,12 @@ import "./importing.css";
 
 import type { ImportJob } from "api-types";
 
-import { admin, may } from "../api";
-import { changes } from "../operator/status";
+import { may } from "../api";
+import { useLive } from "../operator/status";
 import { Manual } from "../operator/words";
 import { go, links, useRoute } from "../router";
-import { useStore } from "../store";
 import { t } from "../texts";
-import { Empty, Loaded, Name, NotFound, Page, Section, Table, Tabs, When, useLoad } from "../ui";
+import { Empty, Loaded, Name, NotFound, Page, Section, Table, Tabs, When } from "../ui";
 import { StateBadge, copiedOf, titleOf } from "./facts";
 import { JobPage } from "./job";
 import { MinioUsers } from "./minio_users";
@@ -57,10 +56,7 @@ function Earlier({ jobs }: { jobs: ImportJob[] }) {
 
 function Overview() {
   const { again } = useRoute().query;
-  const load = useLoad((signal) => admin("GET /v1/imports", {}, signal), [], {
-    every: 2 * EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("GET /v1/imports", {}, 2 * EVERY_MS);
   return (
     <Loaded load={load} failed={t.imports.notListed}>
       {({ imports }) => {

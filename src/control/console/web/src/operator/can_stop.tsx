@@ -2,7 +2,6 @@
 // question is repeated, and no answer is shown beside an error.
 import type { MemberStatus } from "api-types";
 
-import { admin } from "../api";
 import { go, withQuery } from "../router";
 import { t } from "../texts";
 import {
@@ -13,7 +12,7 @@ import {
   Notice,
   Select,
   formatList,
-  useLoad,
+  useAdmin,
   visible,
 } from "../ui";
 import { neighboursOf } from "./facts";
@@ -23,9 +22,9 @@ const KINDS = ["node", "host", "zone"] as const;
 const AGAIN_MS = 5000;
 
 function Answer({ kind, name }: { kind: (typeof KINDS)[number]; name: string }) {
-  const { data, error, reload } = useLoad(
-    (signal) => admin("POST /v1/cluster/can-stop", { [kind]: name }, signal),
-    [kind, name],
+  const { data, error, reload } = useAdmin(
+    "POST /v1/cluster/can-stop",
+    { [kind]: name },
     { every: AGAIN_MS },
   );
   if (error !== undefined)

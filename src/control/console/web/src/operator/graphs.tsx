@@ -2,7 +2,6 @@
 // where it begins, and mark the times that not all nodes remember.
 import type { MetricsHistory, Status } from "api-types";
 
-import { admin } from "../api";
 import { go, useRoute, withQuery } from "../router";
 import { language, t } from "../texts";
 import {
@@ -13,7 +12,7 @@ import {
   formatBytes,
   formatDuration,
   formatList,
-  useLoad,
+  useAdmin,
 } from "../ui";
 import { Chart, type Moments, type Scale, type Values } from "./chart";
 import { membersOf } from "./facts";
@@ -122,11 +121,7 @@ export function Graphs({ status, isOld }: { status: Status; isOld: boolean }) {
   const isYoung = Math.max(status.uptime_seconds, ...uptimes) < RANGES[0].seconds;
   const range = RANGES.find(({ value }) => value === query.range) ?? RANGES[isYoung ? 0 : 1];
   const { seconds, every } = range;
-  const load = useLoad(
-    (signal) => admin("POST /v1/metrics/history", { seconds }, signal),
-    [seconds],
-    { every, refresh: isOld },
-  );
+  const load = useAdmin("POST /v1/metrics/history", { seconds }, { every, refresh: isOld });
   const choice = (
     <Select
       label={t.operator.range}

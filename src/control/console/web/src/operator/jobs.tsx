@@ -1,7 +1,6 @@
 // The background work of all nodes, in the server's words: what `hamster jobs` shows.
 import type { JobList, JobStatus } from "api-types";
 
-import { admin } from "../api";
 import { go, useRoute, withQuery } from "../router";
 import { t } from "../texts";
 import {
@@ -15,7 +14,7 @@ import {
   Table,
   type Tone,
   formatDuration,
-  useLoad,
+  useAdmin,
   visible,
 } from "../ui";
 import { Manual } from "./words";
@@ -79,9 +78,7 @@ function JobTable({ list, all }: { list: JobList; all: boolean }) {
 
 export function Jobs() {
   const all = useRoute().query.all !== undefined;
-  const jobs = useLoad((signal) => admin("POST /v1/jobs", { all }, signal), [all], {
-    every: POLL_MS,
-  });
+  const jobs = useAdmin("POST /v1/jobs", { all }, { every: POLL_MS });
   return (
     <>
       <div class="row spread">

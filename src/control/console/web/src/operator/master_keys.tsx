@@ -2,8 +2,7 @@
 // has the name "".
 import type { MasterKeyInfo } from "api-types";
 
-import { admin, may } from "../api";
-import { useStore } from "../store";
+import { may } from "../api";
 import { t } from "../texts";
 import {
   Badge,
@@ -23,10 +22,9 @@ import {
   formatCount,
   openForm,
   toast,
-  useLoad,
   visible,
 } from "../ui";
-import { EVERY_MS, change, changes } from "./status";
+import { EVERY_MS, change, useLive } from "./status";
 import { Manual, Prose } from "./words";
 
 function nameOf({ name }: MasterKeyInfo): string {
@@ -176,10 +174,7 @@ function KeyTable({ keys }: { keys: readonly MasterKeyInfo[] }) {
 }
 
 export function MasterKeys() {
-  const load = useLoad((signal) => admin("GET /v1/master-keys", {}, signal), [], {
-    every: EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("GET /v1/master-keys", {}, EVERY_MS);
   const create = may("admin:CreateMasterKey") && (
     <Button icon="plus" onClick={askNewKey}>
       {t.operator.newKey}

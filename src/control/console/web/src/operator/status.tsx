@@ -7,7 +7,16 @@ import { useState } from "preact/hooks";
 import { RequestError, admin, isDenied, session } from "../api";
 import { Store, useStore } from "../store";
 import { t } from "../texts";
-import { ErrorBox, Loading, Notice, classes, formatTime, sentenceOf, useLoad } from "../ui";
+import {
+  ErrorBox,
+  Loading,
+  Notice,
+  classes,
+  formatTime,
+  sentenceOf,
+  useAdmin,
+  useLoad,
+} from "../ui";
 import { dataDirOf } from "./disks/facts";
 import { membersOf } from "./facts";
 import { ownDataDir } from "./words";
@@ -32,6 +41,15 @@ export async function change<Route extends keyof AdminRoutes>(
   } finally {
     changes.set(changes.get() + 1);
   }
+}
+
+/** As `useAdmin()`, and it reads again after each `change()`. With `everyMs` it polls, too. */
+export function useLive<Route extends keyof AdminRoutes>(
+  route: Route,
+  request: AdminRoutes[Route]["request"],
+  everyMs?: number,
+) {
+  return useAdmin(route, request, { every: everyMs, refresh: useStore(changes) });
 }
 
 function useStatus() {

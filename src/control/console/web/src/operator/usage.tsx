@@ -26,7 +26,7 @@ import {
   openDialog,
   toast,
   useAction,
-  useLoad,
+  useAdmin,
   visible,
 } from "../ui";
 import { Pages } from "./pages";
@@ -237,7 +237,7 @@ function UsageTable({ of, rows }: { of: Holder; rows: readonly UsageRow[] }) {
 
 /** Of the whole cluster: copies in several buckets share what is stored. */
 function Saved() {
-  const load = useLoad((signal) => admin("POST /v1/usage/buckets", {}, signal), []);
+  const load = useAdmin("POST /v1/usage/buckets", {});
   return (
     <Loaded load={load}>
       {({ compressed: sum }) => {

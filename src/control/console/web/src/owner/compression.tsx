@@ -1,7 +1,7 @@
 // Whether new files are compressed: those of a bucket or, without one, those of the cluster.
 import { type AdminAnswer, admin, may } from "../api";
 import { t } from "../texts";
-import { Notice, RadioCards, openForm, toast, useLoad } from "../ui";
+import { Notice, RadioCards, openForm, toast, useAdmin } from "../ui";
 import { ChangeButton, OnOff, StoredSetting } from "./scope";
 
 const MODES = ["off", "on", "also-encrypted"] as const;
@@ -46,7 +46,7 @@ function askMode(bucket: string | undefined, seen: Compression, onChanged: () =>
 }
 
 export function CompressionSetting({ bucket }: { bucket?: string }) {
-  const load = useLoad((signal) => admin("POST /v1/compression", { bucket }, signal), [bucket]);
+  const load = useAdmin("POST /v1/compression", { bucket });
   const reach = (now: Compression) => {
     if (!bucket) return t.compression.forBuckets;
     return now.follows_cluster ? t.compression.byCluster : "";

@@ -11,12 +11,9 @@ import {
   Empty,
   Field,
   Input,
-  Loaded,
-  Menu,
   RadioCards,
   Section,
   TextArea,
-  confirm,
   formatDuration,
   formatList,
   openDialog,
@@ -25,6 +22,7 @@ import {
   visible,
 } from "../ui";
 import { NumberInput } from "./number_input";
+import { RuleList, RuleMenu, askRemoveRule } from "./rule_list";
 import { type Scope, changeRule, unknownIn, useStored } from "./scope";
 import { readPart } from "./stored";
 
@@ -200,18 +198,6 @@ function CorsRow({ scope, rule }: { scope: Scope; rule: Xml }) {
   const seconds = rule.number("MaxAgeSeconds");
   const edit = () =>
     openDialog((close) => <CorsDialog scope={scope} before={rule} onClose={close} />);
-  const run = async () => {
-    await changeRule(scope, "cors", { before: rule });
-    toast(t.owner.ruleRemoved);
-  };
-  const remove = () =>
-    confirm({
-      title: t.owner.askRemoveRule,
-      body: sentence,
-      action: t.owner.removeRule,
-      danger: true,
-      run,
-    });
   return (
     <li class="setting owner-row">
       <div class="grow">
@@ -224,17 +210,10 @@ function CorsRow({ scope, rule }: { scope: Scope; rule: Xml }) {
         </p>
       </div>
       {scope.info.may.cors.write && (
-        <Menu
-          label={t.owner.actionsFor(visible(rule.text("ID") || rule.text("AllowedOrigin")))}
-          items={[
-            { label: t.owner.edit, icon: "edit", onSelect: () => void edit() },
-            {
-              label: t.owner.removeRule,
-              icon: "trash",
-              danger: true,
-              onSelect: () => void remove(),
-            },
-          ]}
+        <RuleMenu
+          name={visible(rule.text("ID") || rule.text("AllowedOrigin"))}
+          onEdit={edit}
+          onRemove={() => askRemoveRule(scope, "cors", rule, sentence)}
         />
       )}
     </li>
@@ -250,21 +229,16 @@ export function Cors({ scope }: { scope: Scope }) {
   );
   return (
     <Section title={t.owner.corsRules} description={t.owner.corsMeans} actions={add}>
-      <Loaded load={useStored(scope, read)}>
-        {(rules) =>
-          rules.length === 0 ? (
-            <Empty icon="globe" title={t.owner.noRules}>
-              {t.owner.noCorsMeans}
-            </Empty>
-          ) : (
-            <ul class="settings owner-rows" aria-label={t.owner.corsRules}>
-              {rules.map((rule) => (
-                <CorsRow scope={scope} rule={rule} />
-              ))}
-            </ul>
-          )
+      <RuleList
+        label={t.owner.corsRules}
+        load={useStored(scope, read)}
+        empty={
+          <Empty icon="globe" title={t.owner.noRules}>
+            {t.owner.noCorsMeans}
+          </Empty>
         }
-      </Loaded>
+        row={(rule) => <CorsRow scope={scope} rule={rule} />}
+      />
     </Section>
   );
 }

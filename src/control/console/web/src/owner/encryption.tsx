@@ -1,7 +1,17 @@
 // How a bucket encrypts new files.
-import { admin, call, hasCode, isDenied, may, s3, xml } from "../api";
+import { call, hasCode, isDenied, may, s3, xml } from "../api";
 import { t } from "../texts";
-import { Field, Input, Loaded, RadioCards, Select, openForm, toast, useLoad, visible } from "../ui";
+import {
+  Field,
+  Input,
+  Loaded,
+  RadioCards,
+  Select,
+  openForm,
+  toast,
+  useAdmin,
+  visible,
+} from "../ui";
 import { ChangeButton, OnOff, type Scope, StoredSetting, replace, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
@@ -57,7 +67,7 @@ async function checkKey(bucket: string, name: string): Promise<void> {
 }
 
 function KeyChoice({ value, onChange }: { value: string; onChange: (name: string) => void }) {
-  const load = useLoad((signal) => admin("GET /v1/master-keys", {}, signal), []);
+  const load = useAdmin("GET /v1/master-keys", {});
   return (
     <Loaded load={load}>
       {({ keys }) => {

@@ -1,22 +1,11 @@
 // The lifecycle rules of a bucket, as sentences.
 import type { Xml } from "../api";
 import { t } from "../texts";
-import {
-  Badge,
-  Button,
-  Empty,
-  Loaded,
-  Menu,
-  Name,
-  Section,
-  confirm,
-  toast,
-  toastError,
-  visible,
-} from "../ui";
+import { Badge, Button, Empty, Name, Section, toastError, visible } from "../ui";
 import { RuleWords, addRule, editRule, saveRule } from "./lifecycle_form";
 import { readRules, ruleOf, sentencesOf } from "./lifecycle_rule";
-import { type Scope, changeRule, useStored } from "./scope";
+import { RuleList, RuleMenu, askRemoveRule } from "./rule_list";
+import { type Scope, useStored } from "./scope";
 
 /** The server names a rule that has no name. */
 const GIVEN_NAME = /^[\da-f]{32}$/;
@@ -28,18 +17,6 @@ function RuleRow({ scope, element }: { scope: Scope; element: Xml }) {
     saveRule(scope, element, { ...rule, isEnabled: !rule.isEnabled }).catch((error: unknown) =>
       toastError(t.owner.ruleNotSaved, error),
     );
-  const run = async () => {
-    await changeRule(scope, "lifecycle", { before: element });
-    toast(t.owner.ruleRemoved);
-  };
-  const remove = () =>
-    confirm({
-      title: t.owner.askRemoveRule,
-      body: <RuleWords rule={rule} />,
-      action: t.owner.removeRule,
-      danger: true,
-      run,
-    });
   return (
     <li class="setting owner-row">
       <div class="grow">
@@ -56,22 +33,15 @@ function RuleRow({ scope, element }: { scope: Scope; element: Xml }) {
         <RuleWords rule={rule} />
       </div>
       {scope.info.may.lifecycle.write && (
-        <Menu
-          label={t.owner.actionsFor(visible(name) || (sentencesOf(rule)[0] ?? rule.id))}
-          items={[
-            { label: t.owner.edit, icon: "edit", onSelect: () => void editRule(scope, element) },
-            {
-              label: rule.isEnabled ? t.owner.pause : t.owner.resume,
-              icon: rule.isEnabled ? "pause" : "play",
-              onSelect: () => void toggle(),
-            },
-            {
-              label: t.owner.removeRule,
-              icon: "trash",
-              danger: true,
-              onSelect: () => void remove(),
-            },
-          ]}
+        <RuleMenu
+          name={visible(name) || (sentencesOf(rule)[0] ?? rule.id)}
+          onEdit={() => editRule(scope, element)}
+          extra={{
+            label: rule.isEnabled ? t.owner.pause : t.owner.resume,
+            icon: rule.isEnabled ? "pause" : "play",
+            onSelect: () => void toggle(),
+          }}
+          onRemove={() => askRemoveRule(scope, "lifecycle", element, <RuleWords rule={rule} />)}
         />
       )}
     </li>
@@ -86,21 +56,16 @@ export function Lifecycle({ scope }: { scope: Scope }) {
   );
   return (
     <Section title={t.owner.lifecycleRules} description={t.owner.lifecycleMeans} actions={add}>
-      <Loaded load={useStored(scope, readRules)}>
-        {(rules) =>
-          rules.length === 0 ? (
-            <Empty icon="clock" title={t.owner.noRules}>
-              {t.owner.noLifecycleMeans}
-            </Empty>
-          ) : (
-            <ul class="settings owner-rows" aria-label={t.owner.lifecycleRules}>
-              {rules.map((element) => (
-                <RuleRow key={element.text("ID")} scope={scope} element={element} />
-              ))}
-            </ul>
-          )
+      <RuleList
+        label={t.owner.lifecycleRules}
+        load={useStored(scope, readRules)}
+        empty={
+          <Empty icon="clock" title={t.owner.noRules}>
+            {t.owner.noLifecycleMeans}
+          </Empty>
         }
-      </Loaded>
+        row={(element) => <RuleRow key={element.text("ID")} scope={scope} element={element} />}
+      />
     </Section>
   );
 }

@@ -14,8 +14,6 @@ import {
   Field,
   Input,
   LinkButton,
-  Loaded,
-  Menu,
   Section,
   Select,
   confirm,
@@ -27,6 +25,7 @@ import {
   visible,
 } from "../ui";
 import { FolderField } from "./folder_field";
+import { RuleList, RuleMenu, askRemoveRule } from "./rule_list";
 import { type Scope, changeRule, patched, unknownIn, useStored } from "./scope";
 import { readPart, writePart } from "./stored";
 
@@ -173,17 +172,6 @@ function RuleRow({ stored, ...props }: RuleProps & { stored: Xml }) {
   const sentence = t.events.tells(visible(webhook), formatList(events.map(wordsFor)));
   const edit = () =>
     openDialog((close) => <RuleDialog {...props} before={stored} onClose={close} />);
-  const remove = () =>
-    confirm({
-      title: t.owner.askRemoveRule,
-      body: sentence,
-      action: t.owner.removeRule,
-      danger: true,
-      run: async () => {
-        await changeRule(scope, "notification", { before: stored });
-        toast(t.owner.ruleRemoved);
-      },
-    });
   return (
     <li class="setting owner-row">
       <div class="grow">
@@ -195,17 +183,10 @@ function RuleRow({ stored, ...props }: RuleProps & { stored: Xml }) {
         {known?.error && <a href={links.webhooks(webhook)}>{t.events.webhookFails}</a>}
       </div>
       {scope.info.may.notifications.write && (
-        <Menu
-          label={t.owner.actionsFor(visible(id || webhook))}
-          items={[
-            { label: t.owner.edit, icon: "edit", onSelect: () => void edit() },
-            {
-              label: t.owner.removeRule,
-              icon: "trash",
-              danger: true,
-              onSelect: () => void remove(),
-            },
-          ]}
+        <RuleMenu
+          name={visible(id || webhook)}
+          onEdit={edit}
+          onRemove={() => askRemoveRule(scope, "notification", stored, sentence)}
         />
       )}
     </li>
@@ -255,21 +236,16 @@ export function Notifications({ scope }: { scope: Scope }) {
   const toWebhooks = <LinkButton href={links.webhooks()}>{t.events.toWebhooks}</LinkButton>;
   return (
     <Section title={t.events.rules} description={t.events.about} actions={actions}>
-      <Loaded load={load}>
-        {(rules) =>
-          rules.length === 0 ? (
-            <Empty icon="send" title={t.owner.noRules} actions={hasNoWebhook && toWebhooks}>
-              {hasNoWebhook ? t.events.webhookFirst : t.events.noRulesHint}
-            </Empty>
-          ) : (
-            <ul class="settings owner-rows" aria-label={t.events.rules}>
-              {rules.map((stored) => (
-                <RuleRow {...props} stored={stored} />
-              ))}
-            </ul>
-          )
+      <RuleList
+        label={t.events.rules}
+        load={load}
+        empty={
+          <Empty icon="send" title={t.owner.noRules} actions={hasNoWebhook && toWebhooks}>
+            {hasNoWebhook ? t.events.webhookFirst : t.events.noRulesHint}
+          </Empty>
         }
-      </Loaded>
+        row={(stored) => <RuleRow {...props} stored={stored} />}
+      />
     </Section>
   );
 }

@@ -64,6 +64,8 @@ const LISTS = {
 } satisfies Partial<Record<Part, string>>;
 const KEPT_HEADER = "x-amz-transition-default-minimum-object-size";
 
+export type RulePart = keyof typeof LISTS;
+
 interface RuleChange {
   /** Undefined adds a rule. */
   before?: Xml;
@@ -76,7 +78,7 @@ interface RuleChange {
 /** Changes one rule in the list as it is stored now, so the rules of others stay. */
 export async function changeRule(
   scope: Scope,
-  part: keyof typeof LISTS,
+  part: RulePart,
   { before, after, tidy }: RuleChange,
 ): Promise<void> {
   try {

@@ -4,6 +4,7 @@ import type { RemoteInfo } from "api-types";
 
 import { type Xml, admin, may, xml } from "../api";
 import { EVERY_MS } from "../operator/status";
+import { RuleList, askRemoveRule } from "../owner/rule_list";
 import { type Scope, changeRule, useStored } from "../owner/scope";
 import { readPart } from "../owner/stored";
 import { links } from "../router";
@@ -20,10 +21,10 @@ import {
   Notice,
   Section,
   Select,
-  confirm,
   formatList,
   openForm,
   toast,
+  useAdmin,
   useLoad,
   visible,
 } from "../ui";
@@ -136,16 +137,7 @@ function RuleRow({ scope, stored }: { scope: Scope; stored: Xml }) {
     markers ? t.replication.markersFollow : t.replication.markersStay,
   ];
   const remove = () =>
-    confirm({
-      title: t.owner.askRemoveRule,
-      body: `${sentence} ${t.replication.ruleGoes}`,
-      action: t.owner.removeRule,
-      danger: true,
-      run: async () => {
-        await changeRule(scope, "replication", { before: stored });
-        toast(t.owner.ruleRemoved);
-      },
-    });
+    askRemoveRule(scope, "replication", stored, `${sentence} ${t.replication.ruleGoes}`);
   return (
     <li class="setting owner-row">
       <div class="grow replication-text">
@@ -157,7 +149,7 @@ function RuleRow({ scope, stored }: { scope: Scope; stored: Xml }) {
         <Button
           icon="trash"
           label={t.replication.removeRule(visible(stored.text("ID")))}
-          onClick={() => void remove()}
+          onClick={remove}
         />
       )}
     </li>
@@ -167,29 +159,21 @@ function RuleRow({ scope, stored }: { scope: Scope; stored: Xml }) {
 function Rules({ scope, hasNoRemote }: { scope: Scope; hasNoRemote: boolean }) {
   const toRemotes = <LinkButton href={links.replication()}>{t.replication.goTo}</LinkButton>;
   return (
-    <Loaded load={useStored(scope, readRules)}>
-      {(rules) =>
-        rules.length === 0 ? (
-          <Empty icon="copy" title={t.owner.noRules} actions={hasNoRemote && toRemotes}>
-            {hasNoRemote ? t.replication.remoteFirst : t.replication.noRulesHint}
-          </Empty>
-        ) : (
-          <ul class="settings owner-rows" aria-label={t.replication.rules}>
-            {rules.map((stored) => (
-              <RuleRow scope={scope} stored={stored} />
-            ))}
-          </ul>
-        )
+    <RuleList
+      label={t.replication.rules}
+      load={useStored(scope, readRules)}
+      empty={
+        <Empty icon="copy" title={t.owner.noRules} actions={hasNoRemote && toRemotes}>
+          {hasNoRemote ? t.replication.remoteFirst : t.replication.noRulesHint}
+        </Empty>
       }
-    </Loaded>
+      row={(stored) => <RuleRow scope={scope} stored={stored} />}
+    />
   );
 }
 
 function BucketLinks({ scope: { bucket, round } }: { scope: Scope }) {
-  const load = useLoad((signal) => admin("POST /v1/replication", { bucket }, signal), [bucket], {
-    every: EVERY_MS,
-    refresh: round,
-  });
+  const load = useAdmin("POST /v1/replication", { bucket }, { every: EVERY_MS, refresh: round });
   return (
     <Loaded load={load} failed={t.replication.notListed}>
       {(report) => report.links.length > 0 && <LinkTable rows={report.links} />}

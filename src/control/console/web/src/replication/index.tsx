@@ -1,13 +1,12 @@
 // Replication: how far each bucket's copy is behind, and the remotes that hold the copies.
 import "./replication.css";
 
-import { admin, may } from "../api";
-import { EVERY_MS, changes } from "../operator/status";
+import { may } from "../api";
+import { EVERY_MS, useLive } from "../operator/status";
 import { Manual } from "../operator/words";
 import { go, href, links } from "../router";
-import { useStore } from "../store";
 import { t } from "../texts";
-import { Empty, Loaded, NotFound, Notice, Page, Section, SidePanel, useLoad } from "../ui";
+import { Empty, Loaded, NotFound, Notice, Page, Section, SidePanel } from "../ui";
 import { LinkPanel } from "./link_panel";
 import { LinkTable, nameOf, placeOf } from "./link_table";
 import { Remotes } from "./remotes";
@@ -16,10 +15,7 @@ export { BucketReplication, showsReplication } from "./bucket_tab";
 export { ReplicationGlance } from "./link_table";
 
 function Links({ path }: { path: readonly string[] }) {
-  const load = useLoad((signal) => admin("POST /v1/replication", {}, signal), [], {
-    every: EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("POST /v1/replication", {}, EVERY_MS);
   const here = href(["replication", ...path]);
   const open = load.data?.links.find((link) => placeOf(link) === here);
   const [bucket, remote = "", there = ""] = path;

@@ -1,7 +1,7 @@
 // The remotes. The server never tells a secret key or a CA, so the form sends only new ones.
 import type { RemoteInfo } from "api-types";
 
-import { admin, may } from "../api";
+import { may } from "../api";
 import {
   AddressAndKeys,
   LimitField,
@@ -10,8 +10,7 @@ import {
   RareFields,
   limitText,
 } from "../importing/store_fields";
-import { change, changes } from "../operator/status";
-import { useStore } from "../store";
+import { change, useLive } from "../operator/status";
 import { t } from "../texts";
 import {
   Button,
@@ -32,7 +31,6 @@ import {
   sentenceOf,
   showMessage,
   toast,
-  useLoad,
 } from "../ui";
 
 function storeOf(remote: RemoteInfo): OtherStore {
@@ -153,9 +151,7 @@ function actionsOf(remote: RemoteInfo) {
 }
 
 export function Remotes() {
-  const load = useLoad((signal) => admin("GET /v1/remotes", {}, signal), [], {
-    refresh: useStore(changes),
-  });
+  const load = useLive("GET /v1/remotes", {});
   const add = load.hasData && may("admin:PutRemote") && (
     <Button kind="primary" icon="plus" onClick={() => askRemote()}>
       {t.replication.addRemote}

@@ -1,22 +1,10 @@
 // What a bucket of the second site allows without consent.
 import type { SiteAllowance } from "api-types";
 
-import { admin, may } from "../api";
-import { change, changes } from "../operator/status";
-import { useStore } from "../store";
+import { may } from "../api";
+import { change, useLive } from "../operator/status";
 import { t } from "../texts";
-import {
-  Button,
-  Checkbox,
-  Field,
-  Input,
-  Loaded,
-  Name,
-  Section,
-  Table,
-  openForm,
-  useLoad,
-} from "../ui";
+import { Button, Checkbox, Field, Input, Loaded, Name, Section, Table, openForm } from "../ui";
 
 type Allowance = Required<SiteAllowance>;
 
@@ -66,9 +54,7 @@ function askAllowance(all: readonly SiteAllowance[], before?: SiteAllowance): vo
 }
 
 export function Allowances() {
-  const load = useLoad((signal) => admin("GET /v1/site/allowances", {}, signal), [], {
-    refresh: useStore(changes),
-  });
+  const load = useLive("GET /v1/site/allowances", {});
   const all = load.data?.buckets ?? [];
   const steers = load.hasData && may("admin:AllowAtSite");
   const edit = (one: SiteAllowance) => (

@@ -1,11 +1,10 @@
 // The buckets of the first site: those that follow, and those that do not.
 import type { SiteStatus } from "api-types";
 
-import { admin, may } from "../api";
-import { EVERY_MS, change, changes } from "../operator/status";
+import { may } from "../api";
+import { EVERY_MS, change, useLive } from "../operator/status";
 import { LinkTable } from "../replication/link_table";
 import { links } from "../router";
-import { useStore } from "../store";
 import { t } from "../texts";
 import {
   Badge,
@@ -21,7 +20,6 @@ import {
   confirm,
   openDialog,
   openForm,
-  useLoad,
 } from "../ui";
 import { Comparison } from "./comparison";
 
@@ -103,10 +101,7 @@ export function LeftOut({ site }: { site: SiteStatus }) {
 }
 
 export function Buckets({ remote }: { remote: string }) {
-  const load = useLoad((signal) => admin("POST /v1/replication", {}, signal), [], {
-    every: EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("POST /v1/replication", {}, EVERY_MS);
   const rows = load.data?.links.filter((link) => link.remote === remote) ?? [];
   const compare = () => openDialog((close) => <Comparison links={rows} onClose={close} />);
   return (

@@ -3,10 +3,9 @@
 import type { ConsentItem } from "api-types";
 import { useState } from "preact/hooks";
 
-import { admin, may } from "../api";
-import { EVERY_MS, change, changes } from "../operator/status";
+import { may } from "../api";
+import { EVERY_MS, change, useLive } from "../operator/status";
 import { Prose } from "../operator/words";
-import { useStore } from "../store";
 import { t } from "../texts";
 import {
   Badge,
@@ -23,7 +22,6 @@ import {
   openDialog,
   sentenceOf,
   useAction,
-  useLoad,
   visible,
 } from "../ui";
 import { Pager } from "./pager";
@@ -84,10 +82,7 @@ function review(item: ConsentItem): void {
 /** `isPast`: a promoted site lists what had not followed, and decides only about versions. */
 export function Consent({ isPast }: { isPast?: boolean }) {
   const [after, setAfter] = useState("");
-  const load = useLoad((signal) => admin("POST /v1/site/consent", { after }, signal), [after], {
-    every: EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("POST /v1/site/consent", { after }, EVERY_MS);
   if (isPast && !after && load.error === undefined && !load.data?.items.length) return null;
   return (
     <Section

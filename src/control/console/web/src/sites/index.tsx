@@ -4,14 +4,13 @@ import "./sites.css";
 import type { SiteStatus } from "api-types";
 import { useEffect } from "preact/hooks";
 
-import { admin, may, session } from "../api";
+import { may, session } from "../api";
 import { checkSession } from "../api/session";
-import { changes } from "../operator/status";
+import { useLive } from "../operator/status";
 import { Manual, Prose } from "../operator/words";
 import { links } from "../router";
-import { useStore } from "../store";
 import { t } from "../texts";
-import { Empty, Loaded, NotFound, Notice, Page, type Tone, useLoad } from "../ui";
+import { Empty, Loaded, NotFound, Notice, Page, type Tone } from "../ui";
 import { Allowances } from "./allowances";
 import { Buckets, LeftOut } from "./buckets";
 import { Consent } from "./consent";
@@ -76,10 +75,7 @@ function Alone({ site }: { site: SiteStatus }) {
 }
 
 export function Sites({ path }: { path: readonly string[] }) {
-  const load = useLoad((signal) => admin("GET /v1/site", {}, signal), [], {
-    every: EVERY_MS,
-    refresh: useStore(changes),
-  });
+  const load = useLive("GET /v1/site", {}, EVERY_MS);
   const isReadOnly = load.data?.read_only;
   useEffect(() => {
     if (isReadOnly !== undefined && isReadOnly !== session().is_read_only) void checkSession();

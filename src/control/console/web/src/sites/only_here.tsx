@@ -1,7 +1,6 @@
 // The versions that only the second site has.
 import { useState } from "preact/hooks";
 
-import { admin } from "../api";
 import { t } from "../texts";
 import {
   Loaded,
@@ -10,8 +9,8 @@ import {
   Table,
   When,
   formatBytes,
+  useAdmin,
   useDebounced,
-  useLoad,
   visible,
 } from "../ui";
 import { Pager } from "./pager";
@@ -21,9 +20,11 @@ const SETTLES_MS = 5000;
 
 export function OnlyHere({ count }: { count: number }) {
   const [after, setAfter] = useState("");
-  const load = useLoad((signal) => admin("POST /v1/site/only-here", { after }, signal), [after], {
-    refresh: useDebounced(count, SETTLES_MS),
-  });
+  const load = useAdmin(
+    "POST /v1/site/only-here",
+    { after },
+    { refresh: useDebounced(count, SETTLES_MS) },
+  );
   return (
     <Section title={t.sites.onlyHere} description={t.sites.onlyHereAbout(count)}>
       <Loaded load={load}>

@@ -1,10 +1,12 @@
 // Reading from the server and changing things, from a component. An answer to an older question is
 // never shown, and an error never looks like an empty result.
+import type { AdminRoutes } from "api-types";
 import type { ComponentChildren } from "preact";
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 
 import { isAbort } from "../api/errors";
 import { checkedToken } from "../api/http";
+import { type AdminAnswer, admin } from "../api/json";
 import { useStore } from "../store";
 import { t } from "../texts";
 import { ErrorBox, Loading } from "./status";
@@ -91,6 +93,17 @@ export function useLoad<T>(
     loading: present?.attempt !== attempt,
     reload,
   };
+}
+
+/** Reads a route of the admin API. The route and the content of the request are the question. */
+export function useAdmin<Route extends keyof AdminRoutes>(
+  route: Route,
+  request: AdminRoutes[Route]["request"],
+  options?: LoadOptions,
+): Load<AdminAnswer<Route>> {
+  const question = [route, JSON.stringify(request)];
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- each render makes a new request object
+  return useLoad((signal) => admin(route, request, signal), question, options);
 }
 
 interface LoadedProps<T> {
