@@ -1,11 +1,8 @@
 // What a user's buckets hold, and the limits of space and speed.
-import { useState } from "preact/hooks";
-
 import { type AdminAnswer, admin, may } from "../api";
 import { t } from "../texts";
 import {
   Button,
-  Dialog,
   Field,
   Input,
   Loaded,
@@ -15,7 +12,7 @@ import {
   Stat,
   formatBytes,
   formatCount,
-  openDialog,
+  openForm,
   useLoad,
   visible,
 } from "../ui";
@@ -57,42 +54,39 @@ function isSize(limit: Limit): boolean {
   return limit.startsWith("bytes");
 }
 
-function QuotaDialog({ user, old, onClose }: { user: string; old: Limits; onClose: () => void }) {
-  const [limits, setLimits] = useState(old);
-  const submit = async () => {
+function askQuota(user: string, old: Limits): void {
+  const save = async (limits: Limits) => {
     const changed = LIMITS.filter((limit) => (limits[limit] ?? null) !== (old[limit] ?? null));
     if (changed.length === 0) return;
     const remove = changed.filter((limit) => limits[limit] === null);
     const values = Object.fromEntries(changed.map((limit) => [limit, limits[limit]]));
     await change(() => admin("POST /v1/quotas/set", { of: "user", name: user, remove, ...values }));
   };
-  return (
-    <Dialog
-      title={t.access.quotaTitle(visible(user))}
-      description={t.access.quotaDialogAbout}
-      submit={t.access.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      {LIMITS.map((limit) => {
-        const set = (value: number | undefined) => setLimits({ ...limits, [limit]: value ?? null });
+  openForm({
+    title: t.access.quotaTitle(visible(user)),
+    description: t.access.quotaDialogAbout,
+    submit: t.access.save,
+    initial: old,
+    fields: ({ values, set }) =>
+      LIMITS.map((limit) => {
+        const enter = (value: number | undefined) => set({ [limit]: value ?? null });
         return (
           <Field key={limit} label={t.access.quotas[limit]}>
             {isSize(limit) ? (
-              <SizeInput value={limits[limit] ?? undefined} onChange={set} />
+              <SizeInput value={values[limit] ?? undefined} onChange={enter} />
             ) : (
               <Input
                 type="number"
                 min={0}
-                value={String(limits[limit] ?? "")}
-                onChange={(text) => set(text === "" ? undefined : Number(text))}
+                value={String(values[limit] ?? "")}
+                onChange={(text) => enter(text === "" ? undefined : Number(text))}
               />
             )}
           </Field>
         );
-      })}
-    </Dialog>
-  );
+      }),
+    onSubmit: save,
+  });
 }
 
 function Figure({ limit, stock }: { limit: Limit; stock: Stock }) {
@@ -117,13 +111,7 @@ export function Quota({ user }: { user: string }) {
   const load = useLoad((signal) => stockOf(user, signal), [user], useChanges());
   const old = load.data?.limits;
   const edit = old && may("admin:SetQuota") && (
-    <Button
-      onClick={() =>
-        void openDialog((close) => <QuotaDialog user={user} old={old} onClose={close} />)
-      }
-    >
-      {t.access.setLimits}
-    </Button>
+    <Button onClick={() => askQuota(user, old)}>{t.access.setLimits}</Button>
   );
   return (
     <Section title={t.access.quota} description={t.access.quotaAbout} actions={edit}>

@@ -1,19 +1,16 @@
 // The tags of one version of a file.
-import { useState } from "preact/hooks";
-
 import { s3, xml } from "../api";
 import { t } from "../texts";
 import type { FileVersion } from "../transfer";
 import {
   Button,
-  Dialog,
   Facts,
   Loaded,
   Name,
   type Pair,
   PairsEditor,
   Section,
-  openDialog,
+  openForm,
   toast,
   useLoad,
 } from "../ui";
@@ -39,16 +36,8 @@ export function Pairs({ pairs }: { pairs: readonly Pair[] }) {
   );
 }
 
-interface EditProps {
-  file: FileVersion;
-  tags: Pair[];
-  onTried: () => void;
-  onClose: () => void;
-}
-
-function EditTags({ file, tags, onTried, onClose }: EditProps) {
-  const [pairs, setPairs] = useState(tags.length > 0 ? tags : [{ key: "", value: "" }]);
-  const save = async () => {
+function askTags(file: FileVersion, tags: Pair[], onTried: () => void): void {
+  const save = async (pairs: Pair[]) => {
     const wrong = NOT_IN_TAGS.exec(pairs.map(({ key, value }) => key + value).join(""));
     if (wrong) throw new Error(t.browse.notInTags(wrong[0]));
     try {
@@ -65,24 +54,22 @@ function EditTags({ file, tags, onTried, onClose }: EditProps) {
     }
     toast(t.browse.tagsSaved);
   };
-  return (
-    <Dialog
-      title={t.browse.editTags}
-      description={t.browse.tagRules(MOST_TAGS)}
-      submit={t.browse.save}
-      edits={pairs}
-      onSubmit={save}
-      onClose={onClose}
-    >
+  openForm({
+    title: t.browse.editTags,
+    description: t.browse.tagRules(MOST_TAGS),
+    submit: t.browse.save,
+    initial: { pairs: tags.length > 0 ? tags : [{ key: "", value: "" }] },
+    edits: true,
+    fields: ({ field }) => (
       <PairsEditor
         label={t.browse.tags}
         add={t.browse.addTag}
         most={MOST_TAGS}
-        value={pairs}
-        onChange={setPairs}
+        {...field("pairs")}
       />
-    </Dialog>
-  );
+    ),
+    onSubmit: ({ pairs }) => save(pairs),
+  });
 }
 
 export function Tags({ file, place, details, changes }: Subject) {
@@ -94,15 +81,7 @@ export function Tags({ file, place, details, changes }: Subject) {
   );
   const tags = load.data;
   const edit = tags && details.may.file_tags.write && place.at === undefined && (
-    <Button
-      small
-      icon="edit"
-      onClick={() =>
-        void openDialog((close) => (
-          <EditTags file={file} tags={tags} onTried={load.reload} onClose={close} />
-        ))
-      }
-    >
+    <Button small icon="edit" onClick={() => askTags(file, tags, load.reload)}>
       {t.browse.editTags}
     </Button>
   );

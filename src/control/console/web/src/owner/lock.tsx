@@ -1,19 +1,16 @@
 // Object lock, and the retention that new versions get. What nobody can undo needs a typed name.
-import { useState } from "preact/hooks";
-
 import { call, xml } from "../api";
 import { t } from "../texts";
 import {
   Badge,
   Button,
-  Dialog,
   Field,
   RadioCards,
   Select,
   Setting,
   confirm,
   formatTime,
-  openDialog,
+  openForm,
   toast,
 } from "../ui";
 import { NumberInput } from "./number_input";
@@ -71,12 +68,16 @@ function askCompliance(bucket: string, retention: NonNullable<Retention>): Promi
   });
 }
 
-function RetentionDialog({ scope, onClose }: { scope: Scope; onClose: () => void }) {
+interface RetentionValues {
+  /** "": new versions get no retention. */
+  mode: string;
+  unit: keyof typeof MOST;
+  amount: number | undefined;
+}
+
+function askRetention(scope: Scope): void {
   const seen = scope.info.default_retention;
-  const [mode, setMode] = useState(seen?.mode ?? "");
-  const [unit, setUnit] = useState<keyof typeof MOST>(seen?.years ? "years" : "days");
-  const [amount, setAmount] = useState<number | undefined>(seen?.years ?? seen?.days ?? 30);
-  const submit = async () => {
+  const save = async ({ mode, unit, amount }: RetentionValues) => {
     const wanted = mode ? { mode, [unit]: amount } : undefined;
     if (wanted?.mode === "COMPLIANCE" && !(await askCompliance(scope.bucket, wanted))) return false;
     const write = async () => {
@@ -85,43 +86,46 @@ function RetentionDialog({ scope, onClose }: { scope: Scope; onClose: () => void
     };
     return replace(scope, { seen, read, show, write });
   };
-  return (
-    <Dialog
-      edits={mode && [mode, unit, amount]}
-      title={t.owner.retention}
-      description={t.owner.retentionScope}
-      submit={t.owner.save}
-      onSubmit={submit}
-      onClose={onClose}
-    >
-      <RadioCards
-        label={t.owner.mode}
-        value={mode}
-        onChange={setMode}
-        options={[
-          { value: "", label: t.owner.none, hint: t.owner.noRetentionMeans },
-          { value: "GOVERNANCE", label: t.owner.governance, hint: t.owner.governanceHint },
-          { value: "COMPLIANCE", label: t.owner.compliance, hint: t.owner.complianceHint },
-        ]}
-      />
-      {mode && (
-        <Field label={t.owner.lockedFor}>
-          <div class="row nowrap">
-            <NumberInput required max={MOST[unit]} value={amount} onChange={setAmount} />
-            <Select
-              label={t.ui.unit}
-              value={unit}
-              onChange={setUnit}
-              options={[
-                { value: "days", label: t.owner.days },
-                { value: "years", label: t.owner.years },
-              ]}
-            />
-          </div>
-        </Field>
-      )}
-    </Dialog>
-  );
+  openForm<RetentionValues>({
+    title: t.owner.retention,
+    description: t.owner.retentionScope,
+    submit: t.owner.save,
+    initial: {
+      mode: seen?.mode ?? "",
+      unit: seen?.years ? "years" : "days",
+      amount: seen?.years ?? seen?.days ?? 30,
+    },
+    edits: (values) => values.mode && values,
+    fields: ({ values, field }) => (
+      <>
+        <RadioCards
+          label={t.owner.mode}
+          {...field("mode")}
+          options={[
+            { value: "", label: t.owner.none, hint: t.owner.noRetentionMeans },
+            { value: "GOVERNANCE", label: t.owner.governance, hint: t.owner.governanceHint },
+            { value: "COMPLIANCE", label: t.owner.compliance, hint: t.owner.complianceHint },
+          ]}
+        />
+        {values.mode && (
+          <Field label={t.owner.lockedFor}>
+            <div class="row nowrap">
+              <NumberInput required max={MOST[values.unit]} {...field("amount")} />
+              <Select
+                label={t.ui.unit}
+                {...field("unit")}
+                options={[
+                  { value: "days", label: t.owner.days },
+                  { value: "years", label: t.owner.years },
+                ]}
+              />
+            </div>
+          </Field>
+        )}
+      </>
+    ),
+    onSubmit: save,
+  });
 }
 
 function askLock({ bucket, changed }: Scope): Promise<boolean> {
@@ -148,7 +152,7 @@ function askLock({ bucket, changed }: Scope): Promise<boolean> {
 
 export function LockSettings({ scope }: { scope: Scope }) {
   const { has_lock = false, default_retention: retention, may } = scope.info;
-  const edit = () => openDialog((close) => <RetentionDialog scope={scope} onClose={close} />);
+  const edit = () => askRetention(scope);
   const mode = retention?.mode === "COMPLIANCE" ? t.owner.compliance : t.owner.governance;
   return (
     <>
