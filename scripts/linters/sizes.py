@@ -10,8 +10,10 @@ from pathlib import Path
 MOST_SOURCES = 55  # of a folder: about fifty
 MOST_METHODS = 44  # of a class: about forty
 LARGE_BY_NATURE = {
-    "src/distributed/raft/core.h": "Core",  # one algorithm, kept in one piece to be read beside its thesis
-    "src/distributed/meta/view/view.h": "View",  # a query for each kind of row, without state of its own
+    # One algorithm, kept in one piece to be read beside its thesis.
+    "src/distributed/raft/core.h": "Core",
+    # A query for each kind of row, without state of its own.
+    "src/distributed/meta/view/view.h": "View",
 }
 
 NOT_CODE = re.compile(

@@ -22,7 +22,10 @@ def test_every_page_and_anchor_that_is_named_is_served_without_a_session(console
         return answer.text() if "html" in answer.headers["content-type"] else ""
 
     named = {str(page.relative_to(ROOT)) for page in ROOT.glob("docs/**/*.md")} - {"docs/README.md"}
-    for source in [ROOT / "src/control/admin/alarms/alarm.cc", *ROOT.glob("src/control/console/web/src/**/*.ts*")]:
+    for source in [
+        ROOT / "src/control/admin/alarms/alarm.cc",
+        *ROOT.glob("src/control/console/web/src/**/*.ts*"),
+    ]:
         named |= set(re.findall(r'"(docs/[\w/-]+\.md[#\w-]*)"', source.read_text()))
     assert len([page for page in named if "#" in page]) > 20
     links = {start + page.removeprefix("docs/").replace(".md", ".html") for page in named}

@@ -80,7 +80,10 @@ class AnyNode(Node):
         ("foundation/base/base_test", "Hash.LongInput"),
         ("storage/erasure/erasure_test", "Kernels.CombineAsDefinedAtAllLengthsAndAlignments"),
         ("storage/erasure/erasure_oracle_test", "Oracle."),
-        ("foundation/crypto/crypto_test", "CrcKernels.FoldingEqualsTheTablesAtAllLengthsAndAlignments"),
+        (
+            "foundation/crypto/crypto_test",
+            "CrcKernels.FoldingEqualsTheTablesAtAllLengthsAndAlignments",
+        ),
     ],
 )
 def test_the_unit_tests_of_the_kernels_pass(program, must_run, cpu, tmp_path):

@@ -1,5 +1,5 @@
 """One bit flips in a table of the metadata store or of the shard index. Every answer is whole or an
-error, and after a restart everything is there. src/storage/kv/rocksdb_files_test.cc tries every block."""
+error, and after a restart everything is there. kv/rocksdb_files_test.cc tries every block."""
 
 import base64
 import contextlib

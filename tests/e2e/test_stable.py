@@ -46,7 +46,9 @@ def facts_of(origin, text):
 )
 def test_a_break_takes_a_promised_word_away(origin, old, new, gone):
     text = (
-        Path(ROOT, "src/control", origin).read_text() if "/" in origin else hamster(*origin.split()).stdout
+        Path(ROOT, "src/control", origin).read_text()
+        if "/" in origin
+        else hamster(*origin.split()).stdout
     )
     if text.startswith("{"):
         text = json.dumps(json.loads(text), separators=(",", ":"))
