@@ -51,7 +51,7 @@ TEST(Operations, EachHasARouteAndAPermission) {
         SCOPED_TRACE(operation.name);
         EXPECT_TRUE(operation.path.starts_with("/v1/"));
         ASSERT_TRUE(operation.permission.starts_with("admin:"));
-        const std::string_view action = operation.permission.substr(6);
+        const std::string action = operation.permission.substr(6);
         EXPECT_FALSE(action.empty());
         EXPECT_TRUE(std::ranges::all_of(action, [](char c) { return std::isalpha(c) != 0; }));
         if (operation.method == "POST") continue;

@@ -79,7 +79,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         changes.items_size() > kMostItems) {
         return 0;
     }
-    sites::SyncInputs at = transfer::second_site();
-    for (const proto::HeardItem& heard : changes.items()) transfer::hear(heard, &at);
+    sites::SyncInputs at = sites::second_site();
+    for (const proto::HeardItem& heard : changes.items()) sites::hear(heard, &at);
     return 0;
 }

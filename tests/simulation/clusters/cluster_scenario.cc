@@ -292,7 +292,7 @@ void ClusterScenario::stay_or_go(Member& member) {
     if (head == nullptr) return;
     if (!member.is_to_stay) member.is_to_stay = cluster_.chance(40) || cluster_.is_heir(member);
     if (*member.is_to_stay) return cluster_.undrain(member);
-    if (!head->node()->cluster().keeper().layout().is_drained(member.id)) return;
+    if (!head->node()->cluster().controller().layout().is_drained(member.id)) return;
     report_.reached("drained");
     cluster_.remove(member);
 }

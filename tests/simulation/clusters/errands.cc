@@ -30,13 +30,13 @@ Task<void> mint(Process* process, std::string address, std::uint64_t life_ms,
 }
 
 Task<void> hand_over(Process* process, base::NodeId to, std::shared_ptr<Errand> errand) {
-    auto done = co_await process->node->cluster().keeper().transfer(to);
+    auto done = co_await process->node->cluster().controller().transfer(to);
     if (!done) errand->error = done.error();
     errand->is_done = true;
 }
 
 Task<void> take_out(Process* process, base::NodeId node, std::shared_ptr<Errand> errand) {
-    auto done = co_await process->node->cluster().keeper().remove(node);
+    auto done = co_await process->node->cluster().controller().remove(node);
     if (!done) errand->error = done.error();
     errand->is_done = true;
 }

@@ -103,7 +103,7 @@ void SimCluster::watch_state(Member& member) {
     }
     if (now() >= member.next_look_at_notes) {  // they stay for ten seconds
         member.next_look_at_notes = now() + std::chrono::seconds(5);
-        for (const std::string& note : member.node()->cluster().keeper().misconfig_notes()) {
+        for (const std::string& note : member.node()->cluster().controller().misconfig_notes()) {
             if (recoveries_ > 0 && note.contains("has not followed")) continue;
             report_->violation("I10", member.name() + " is wrong about how members run: " + note);
         }

@@ -124,7 +124,7 @@ std::string open_rotation(SimCluster& cluster) {
     const auto rotation = head->node()->metadata().here().rotation();
     if (!rotation) return rotation.error().context;
     if (*rotation) {
-        const auto status = head->node()->cluster().keeper().members_here();
+        const auto status = head->node()->cluster().controller().members_here();
         return fmt::format("a rotation waits for: {}",
                            fmt::join(cluster::waits_for(**rotation, status), "; "));
     }

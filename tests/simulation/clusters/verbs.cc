@@ -28,22 +28,23 @@ std::optional<Error> error_of(const Result<Value>& result) {
 }
 
 Task<void> drain_node(Process* process, base::NodeId node, Done errand) {
-    auto done = co_await process->node->cluster().keeper().layout().drain(node, true);
+    auto done = co_await process->node->cluster().controller().layout().drain(node, true);
     end(errand, error_of(done));
 }
 
 Task<void> undrain_node(Process* process, base::NodeId node, Done errand) {
-    auto done = co_await process->node->cluster().keeper().layout().undrain(node);
+    auto done = co_await process->node->cluster().controller().layout().undrain(node);
     end(errand, error_of(done));
 }
 
 Task<void> give_up_node(Process* process, base::NodeId node, Done errand) {
-    auto done = co_await process->node->cluster().keeper().remove_lost(node, true);
+    auto done = co_await process->node->cluster().controller().remove_lost(node, true);
     end(errand, error_of(done));
 }
 
 Task<void> choose_profile(Process* process, std::string profile, Done errand) {
-    auto done = co_await process->node->cluster().keeper().layout().set_profile(std::move(profile));
+    auto done =
+        co_await process->node->cluster().controller().layout().set_profile(std::move(profile));
     end(errand, error_of(done));
 }
 
@@ -53,7 +54,7 @@ Task<void> rotate(Process* process, Done errand) {
 }
 
 Task<void> begin_optimizing(Process* process, Done errand) {
-    auto done = co_await process->node->cluster().keeper().layout().optimize();
+    auto done = co_await process->node->cluster().controller().layout().optimize();
     end(errand, error_of(done));
 }
 
