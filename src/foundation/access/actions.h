@@ -40,6 +40,7 @@ inline constexpr std::size_t kMostActions = 256;
 using ActionSet = std::bitset<kMostActions>;  // indexed like known_actions()
 
 std::optional<std::size_t> find_action(std::string_view name);  // ignores case
+// Returns the known actions whose names the pattern matches.
 ActionSet actions_like(const Pattern& pattern);
 
 }  // namespace hamster::access

@@ -17,11 +17,12 @@ namespace hamster::access {
 // Admin actions concern no resource. They are evaluated against this one, so that both "*" and
 // MinIO's spelling match.
 inline constexpr std::string_view kAdminResource = "arn:aws:s3:::*";
-// This action gives access to the cluster's secret, so no wildcard grants it.
+// This action gives access to the cluster secret, the key that all members share, so no wildcard
+// grants it.
 inline constexpr std::string_view kJoinTokenAction = "admin:CreateJoinToken";
 
 // Returns all admin actions that a policy can grant, sorted by name. Operations that are possible
-// only over the control socket have no action.
+// only over the control socket (a node's local unix socket) have no action.
 std::span<const std::string_view> admin_actions();
 using AdminActions = std::bitset<128>;  // indexed like admin_actions()
 

@@ -23,10 +23,10 @@ enum class Effect : std::uint8_t { kAllow, kDeny };
 enum class Family : std::uint8_t {
     kText,
     kTextIgnoringCase,
-    kLike,
+    kLike,  // text with the wildcards * and ?
     kNumber,
     kDate,
-    kTruth,
+    kTruth,  // true or false (the operator Bool)
     kBinary,
     kAddress,
     kArn,
@@ -34,6 +34,8 @@ enum class Family : std::uint8_t {
 };
 enum class Relation : std::uint8_t { kEqual, kLess, kAtMost, kGreater, kAtLeast };
 
+// One entry in the table of operators, without a ForAnyValue or ForAllValues prefix and without the
+// suffix IfExists.
 struct OperatorRow {
     std::string_view name;  // as AWS writes it
     Family family;
@@ -47,6 +49,7 @@ struct Operator {
     enum class Quantifier : std::uint8_t { kOne, kAny, kAll };
     const OperatorRow* row = nullptr;  // never null after parsing
     Quantifier quantifier = Quantifier::kOne;
+    // Set by the suffix IfExists: the condition holds if the request lacks the key.
     bool if_exists = false;
     bool operator==(const Operator&) const = default;
 };

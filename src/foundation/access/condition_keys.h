@@ -15,7 +15,7 @@ namespace hamster::access {
 // A bit set of groups. The keys of one group come with the same actions.
 using KeyGroups = std::uint32_t;
 namespace keys {
-inline constexpr KeyGroups kAlways = 0;
+inline constexpr KeyGroups kAlways = 0;             // no group: keys that come with every action
 inline constexpr KeyGroups kListing = 1U << 0U;     // prefix, delimiter, max-keys
 inline constexpr KeyGroups kVersion = 1U << 1U;     // versionid
 inline constexpr KeyGroups kStoredTags = 1U << 2U;  // ExistingObjectTag
@@ -25,10 +25,10 @@ inline constexpr KeyGroups kClass = 1U << 5U;       // x-amz-storage-class
 inline constexpr KeyGroups kWriting = 1U << 6U;     // what only PutObject sends
 inline constexpr KeyGroups kIfMatch = 1U << 7U;
 inline constexpr KeyGroups kEncryption = 1U << 8U;
-inline constexpr KeyGroups kCustomerKey = 1U << 9U;
-inline constexpr KeyGroups kRetention = 1U << 10U;  // object-lock-*, except the legal hold
+inline constexpr KeyGroups kCustomerKey = 1U << 9U;  // the algorithm of SSE-C
+inline constexpr KeyGroups kRetention = 1U << 10U;   // object-lock-*, except the legal hold
 inline constexpr KeyGroups kLegalHold = 1U << 11U;
-inline constexpr KeyGroups kNewBucket = 1U << 12U;
+inline constexpr KeyGroups kNewBucket = 1U << 12U;  // what CreateBucket sends
 inline constexpr KeyGroups kInventory = 1U << 13U;
 inline constexpr KeyGroups kReplication = 1U << 14U;
 }  // namespace keys

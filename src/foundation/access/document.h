@@ -16,9 +16,9 @@ struct Node {
     enum class Kind : std::uint8_t { kNull, kScalar, kText, kList, kObject };
     Kind kind = Kind::kNull;
     Line line;
-    std::string name;              // of a member
+    std::string name;              // the member's name, if the node is in an object
     std::string text;              // a string, or a number or boolean as written
-    std::vector<Node> items = {};  // of a list or an object
+    std::vector<Node> items = {};  // the children of a list or an object
 
     [[nodiscard]] const Node* find(std::string_view member) const;  // null: there is none
 };

@@ -11,9 +11,10 @@
 
 namespace hamster::access {
 
+// The variant of the policy language in which a document is written.
 struct Dialect {
     PolicyKind kind = PolicyKind::kIdentity;
-    bool has_variables = false;
+    bool has_variables = false;  // ${...} is a policy variable, and not literal text
 };
 
 // "x" means the same as ["x"] everywhere in the language.

@@ -41,8 +41,8 @@ struct EvaluationRequest {
     std::span<const AttachedPolicy>
         key_policies;                         // of an access key that may do less than its user
     const Policy* resource_policy = nullptr;  // the bucket's, or the role's trust policy
-    // Set if a request for the object key `/a` reaches the object `a`. Whatever a policy withholds
-    // for `/a` is then also withheld for `a`.
+    // Set if a request for the object key `/a` reaches the object `a`. Whatever a policy refuses
+    // for `/a` is then also refused for `a`.
     bool drops_first_slash = false;
 };
 
@@ -75,7 +75,7 @@ struct DenialCause {
     // before.
     enum class Kind : std::uint8_t { kNone, kPrincipal, kResource, kCondition, kDeny };
     Kind kind = Kind::kNone;
-    Decision place = {};
+    Decision place = {};  // says which policy and statement it is
     const Statement* statement = nullptr;
     // The conditions that made the Deny apply, or those of the Allow that failed, each with the
     // request's values.

@@ -28,11 +28,14 @@ inline constexpr auto kOtherSharingActions = std::to_array<std::string_view>(
     {"s3:PutBucketAcl", "s3:PutBucketOwnershipControls", "s3:PutBucketPublicAccessBlock",
      "s3:PutObjectAcl", "s3:PutObjectVersionAcl"});
 
+// Returns the strings of an element that is one value or a list, or none if `value` is null.
 Texts texts_in(const json::value* value);
 json::array list_of(const Texts& texts);
+// Returns a policy document with these statements, or an empty string if there are none.
 std::string document_with(json::array statements);
 // Returns the statements of a policy document, or none if the text is not one.
 json::array statements_in(std::string_view text);
+// Parses a policy that consists of this statement alone.
 PolicyResult<Policy> parse_one(const json::object& statement, PolicyKind kind);
 // Returns the first policy variable in `text` whose value may differ between MinIO and Hamster, or
 // an empty string.
@@ -40,11 +43,11 @@ std::string foreign_variable(std::string_view text);
 
 // One statement during its translation. `kept` is the translated JSON so far.
 struct Draft {
-    bool allows = false;
+    bool allows = false;  // its Effect is Allow
     json::object kept = {};
-    ActionSet actions = {};
-    Texts dropped_actions = {};
-    std::string obstacle = {};  // why it cannot be translated; empty if it can
+    ActionSet actions = {};      // the known actions that `kept` covers
+    Texts dropped_actions = {};  // those that match no S3 action that Hamster knows
+    std::string obstacle = {};   // why it cannot be translated; empty if it can
 };
 
 // Translate a statement's actions and its resources into `draft`.

@@ -10,12 +10,14 @@
 
 namespace hamster::access {
 
+// A value that is named after an element, such as kEffect, means that this element is invalid, and
+// one such as kNoEffect that it is missing.
 enum class PolicyDefect : std::uint8_t {
-    kNoObject,
-    kNoJson,
+    kNoObject,  // the text does not begin with {
+    kNoJson,    // the text is not valid JSON
     kSyntax,
     kUnknownElement,
-    kTwice,
+    kTwice,  // an element or a condition key occurs twice
     kVersion,
     kNoStatement,
     kEmptyStatement,
@@ -23,19 +25,19 @@ enum class PolicyDefect : std::uint8_t {
     kNoEffect,
     kEffect,
     kNoPrincipal,
-    kForbidden,  // an element that this kind of policy must not have
-    kHasPrincipal,
+    kForbidden,     // an element that this kind of policy must not have
+    kHasPrincipal,  // a Principal in a policy that is attached to an identity
     kPrincipal,
-    kNotPrincipalAllows,
+    kNotPrincipalAllows,  // NotPrincipal in an Allow statement
     kNoAction,
     kAction,
-    kTrustAction,
+    kTrustAction,  // a trust policy has an action that does not assume a role
     kNoResource,
     kResource,
-    kNotApplicable,
+    kNotApplicable,  // an action applies to none of the statement's resources
     kOperator,
-    kKey,
-    kKeyNotSent,
+    kKey,         // an invalid condition key
+    kKeyNotSent,  // no request for the action has this condition key
     kAddress,
     kValue,
     kTooLong,

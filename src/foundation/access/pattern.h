@@ -28,7 +28,7 @@ struct Line {
 // all begin alike, so those characters tell patterns apart, without a heap access. A prefix of
 // length 0 fits every text.
 struct LiteralPrefix {
-    std::uint64_t end = 0;  // 0: there are fewer than eight
+    std::uint64_t end = 0;  // the last eight characters; 0 if there are fewer
     std::uint32_t length = 0;
 
     [[nodiscard]] bool may_begin(std::string_view text) const {
@@ -48,6 +48,7 @@ class Pattern {
         bool wildcards = false;
         bool variables = false;
     };
+    // How matches() compares the text with the pattern.
     enum class Reading : std::uint8_t {
         kExact,
         kIgnoringCase,
@@ -81,6 +82,7 @@ class Pattern {
     bool operator==(const Pattern&) const = default;
 
   private:
+    // kOne is the wildcard ?, and kMany the wildcard *.
     enum class Kind : std::uint8_t { kLiteral, kOne, kMany, kVariable };
     // Offsets in text_.
     struct Range {
@@ -95,8 +97,10 @@ class Pattern {
         Range default_value = {};  // of a variable without a value
         bool operator==(const Piece&) const = default;
     };
+    // The state of one match in progress.
     class Walk;
 
+    // Each appends the piece that begins at offset `at` of text_, and returns the offset after it.
     std::size_t add_plain(std::size_t at, Syntax syntax);
     std::expected<std::size_t, std::string> add_variable(std::size_t at);
     [[nodiscard]] std::string_view cut(Range range) const {

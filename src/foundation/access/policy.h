@@ -52,11 +52,11 @@ struct PolicyError {
 template <class T = void>
 using PolicyResult = std::expected<T, PolicyError>;
 
-// The fields are in the order in which judge() reads them.
+// The fields are in the order in which evaluation reads them.
 struct Statement {
     ActionSet covers;  // the known actions that it matches; a NotAction is already inverted
     Effect effect = Effect::kDeny;
-    bool not_principal = false;
+    bool not_principal = false;  // these three: the element is NotPrincipal, NotAction, NotResource
     bool not_action = false;
     bool not_resource = false;
     std::vector<Pattern> resources;  // none in a trust policy
