@@ -25,18 +25,19 @@ enum class When : std::uint8_t {
     kItStaysInCluster,
     kDiskReadOnly,
     kDiskBroken,
-    kDiskBrokenAlone,
-    kDisksLost,
+    kDiskBrokenAlone,  // a disk of a single-node cluster is broken
+    kDisksLost,        // the missing disks are lost for good
     kMostDisksBroken,
-    kNodeLost,
-    kVotersLost,
-    kNothingNewer,
-    kOriginalGone,
+    kNodeLost,      // all disks of the node are lost
+    kVotersLost,    // half of the Raft voters or more are lost, or cannot vote
+    kNothingNewer,  // no newer metadata will be restored
+    kOriginalGone,  // the store whose copy this is will never run again
     kClocksRight,
-    kSideGivenUp,
-    kFirstSiteLost,
+    kSideGivenUp,    // the cluster has split in two, and the operator gives this side up
+    kFirstSiteLost,  // the primary of two paired clusters (sites) is lost
 };
 
+// What the operator does. advice.cc has the sentence and the command for each.
 enum class Remedy : std::uint8_t {
     kCheckDisk,
     kReconnectDisks,
@@ -51,30 +52,32 @@ enum class Remedy : std::uint8_t {
     kReplaceNode,
     kListLostObjects,
     kRestoreFile,
-    kRenameEpochFile,
+    kRenameEpochFile,  // the file that lists the cluster's recoveries
     kAcceptLostDisks,
-    kAcceptLostSegments,
-    kRecover,
-    kRestoreMetadata,
+    kAcceptLostSegments,  // start without the missing segment files, which hold shards
+    kRecover,             // `hamster recover`: go on with the metadata that is left
+    kRestoreMetadata,     // restore it from a backup file
     kRestoreDataDirectory,
-    kRejoin,
-    kDropUnknownShards,
-    kRestoreHistory,
-    kDiscardHistory,
-    kReleaseBuckets,
-    kConfirmMove,
-    kAcceptTime,
+    kRejoin,             // have the node join its cluster again, keeping its shards
+    kDropUnknownShards,  // delete the shards that the metadata does not know
+    kRestoreHistory,     // bring back the objects of a second history (see `Loss`)
+    kDiscardHistory,     // delete a second history
+    kReleaseBuckets,     // allow deletes again in buckets whose object locks may be missing
+    kConfirmMove,        // let a copied data directory take the place of the original
+    kAcceptTime,         // have the cluster trust the nodes' clocks
     kResetDates,
-    kVerifySite,
-    kPromoteSite,
+    kVerifySite,   // compare the primary site with its replica
+    kPromoteSite,  // make the replica site the primary
 };
 
 // The data that a step can lose. The text of the step warns of it.
 enum class Loss : std::uint8_t {
     kNone,
-    kLaterChanges,
-    kMissingShards,
-    kUnknownShards,
+    kLaterChanges,   // the latest changes
+    kMissingShards,  // the objects that other disks cannot rebuild
+    kUnknownShards,  // the shards that the metadata does not know
+    // What was not restored from a second history: metadata that was found beside the metadata in
+    // use, and has changes that the store lacks.
     kSecondHistory,
 };
 
@@ -103,7 +106,7 @@ class Advice {
     }
 
     [[nodiscard]] std::span<const AdviceStep> steps() const { return {steps_.data(), count_}; }
-    // Whole sentences.
+    // Returns the advice as whole sentences.
     [[nodiscard]] std::string text() const;
 
   private:

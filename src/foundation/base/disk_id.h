@@ -1,6 +1,6 @@
-// The identifier of a disk. The layout, which is the table that says where shards are stored,
-// refers to disks by these ids. The id of a node's first disk equals the id of the node, and the
-// functions here convert between the two.
+// The identifier of a disk, which is a directory that a node stores shards in. The layout, which is
+// the table that says where shards are stored, refers to disks by these ids. The id of a node's
+// first disk equals the id of the node, and the functions here convert between the two.
 #pragma once
 
 #include "base/ids.h"

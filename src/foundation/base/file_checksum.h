@@ -1,6 +1,6 @@
-// Adds and verifies the checksum of the small state files that a node keeps, such as disk labels
-// and job bookmarks. Such a file begins with the XXH3 hash of the rest of its content, in 8
-// little-endian bytes. The functions work on strings, and do no I/O.
+// Adds and verifies the checksum of the small state files that a node keeps, such as the label that
+// identifies a disk, or the saved position of a job. Such a file begins with the XXH3 hash of the
+// rest of its content, in 8 little-endian bytes. The functions work on strings, and do no I/O.
 #pragma once
 
 #include <array>

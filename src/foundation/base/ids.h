@@ -71,9 +71,9 @@ struct Number {
 struct TermTag;
 struct LogIndexTag;
 struct SlotTag;
-using Term = Number<TermTag>;
-using LogIndex = Number<LogIndexTag>;  // the first entry is 1; 0 is "none"
-using Slot = Number<SlotTag, std::uint8_t>;
+using Term = Number<TermTag>;                // of Raft
+using LogIndex = Number<LogIndexTag>;        // the first entry is 1; 0 is "none"
+using Slot = Number<SlotTag, std::uint8_t>;  // one shard position in a partition
 
 // RFC 9562 version 7: 48 bits of milliseconds since 1970, then random bits.
 std::array<std::byte, 16> uuid_v7(std::uint64_t unix_ms, std::array<std::byte, 16> random);

@@ -28,12 +28,12 @@ class LogRecord {
     // `name` must never come from a user. An empty value is omitted.
     LogRecord& text(std::string_view name, std::string_view value, Shown shown = Shown::kAsField);
     LogRecord& number(std::string_view name, std::uint64_t value, Shown shown = Shown::kAsField);
-    // Left out unless it is set.
+    // Adds a boolean field, but only if `is_set` is true.
     LogRecord& flag(std::string_view name, bool is_set);
     // `serialized` is JSON without white space. An empty object is left out.
     LogRecord& object(std::string_view name, std::string_view serialized);
 
-    // With its final newline.
+    // Returns the formatted line, with its final newline.
     [[nodiscard]] std::string line(LogFormat format, std::uint64_t unix_ms) const;
     // Writes the line as info, at every log level except kOff: these lines do not depend on
     // -log-level.

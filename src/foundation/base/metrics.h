@@ -74,7 +74,7 @@ struct Metric {
 };
 using MetricsSnapshot = std::vector<Metric>;  // ordered by name
 
-// Exposition format 0.0.4.
+// Renders the snapshot in Prometheus's text exposition format 0.0.4.
 std::string prometheus_text(const MetricsSnapshot& snapshot);
 
 // Where a collector puts the series that exist right now.
@@ -102,9 +102,10 @@ class Metrics {
     Histogram& histogram(std::string_view name, std::string_view help, const Labels& labels = {});
 
     // For series that come and go, or whose values are kept elsewhere. The collector is called for
-    // each snapshot that wants the name: on the control loop, under the registry's lock. It must be
-    // quick, and must not call the registry. A name has either objects or one collector;
-    // registering it again replaces the collector.
+    // each snapshot that wants the name: on the control loop (the node's event loop for Raft and
+    // background work), under the registry's lock. It must be quick, and must not call the
+    // registry. A name has either objects or one collector; registering it again replaces the
+    // collector.
     void collect_gauges(std::string_view name, std::string_view help,
                         std::vector<std::string> label_names, Collector collector);
     void collect_counters(std::string_view name, std::string_view help,
@@ -112,7 +113,7 @@ class Metrics {
     // A collector of one gauge without labels.
     void gauge_fn(std::string_view name, std::string_view help, std::function<double()> fn);
 
-    // Of the names that `wanted` accepts; without it, of all.
+    // Returns the values of the metrics whose names `wanted` accepts, or of all if it is empty.
     [[nodiscard]] MetricsSnapshot snapshot(
         const std::function<bool(std::string_view)>& wanted = {}) const;
     [[nodiscard]] std::string render() const { return prometheus_text(snapshot()); }

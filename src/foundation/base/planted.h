@@ -12,6 +12,9 @@
 
 namespace hamster::base {
 
+// In these comments, a group is the records of one durable write. A body is the bytes of an object
+// or part, a shard is the piece of it on one disk, and a slice is a checksummed piece of a shard. A
+// slot is one shard position in a placement group, and the layout maps slots to disks.
 enum class Bug {
     kNone,
     kWalAckBeforeSync,      // the log acknowledges a group that never became durable
@@ -23,12 +26,12 @@ enum class Bug {
     kShardLateBuffer,       // a group is written from a buffer that was reused
     kCollectPinned,         // garbage is collected although a reader still needs it
     kCollectParts,          // an upload in progress does not keep its parts
-    kOrphanInFlight,        // the orphan scan removes what is about to be committed
+    kOrphanInFlight,        // a shard is removed as unreferenced just before its commit
     kLastSliceShort,        // off by one in the last slice of a ranged read
     kRetryAsNew,            // a repeated proposal carries a new request id: applied twice
     kDropBeforeFlush,       // the log is dropped before the store is flushed
     kPreconditionTooEarly,  // If-None-Match is checked only before the Raft log
-    kCompleteAnyPart,       // Complete takes a part whatever ETag the client named
+    kCompleteAnyPart,       // CompleteMultipartUpload takes a part whatever ETag the client named
     kListSkipsAtBorder,     // a page begins one key too late
     kCommitUnverified,      // a body is committed though its checksum is wrong
     kDeleteForgotten,       // a delete is not replayed after a restart
@@ -75,8 +78,8 @@ enum class Bug {
     kParityWrong,         // parity is computed wrongly, but gets a valid checksum
     kReplaceBeforeSync,   // a repaired shard replaces the old one before it is durable
     // Bugs in health reports.
-    kStopIgnoresLinks,  // can-stop says yes although those that remain do not reach each other
-    kWellIgnoresLinks,  // all is well although a link is missing
+    kStopIgnoresLinks,  // can-stop says yes although the remaining nodes cannot reach each other
+    kWellIgnoresLinks,  // all is reported well although two nodes cannot reach each other
     kDownCounted,       // the shards of a node that is down count as there
     // Bugs in the automatic formation of a cluster.
     kFoundsUnasked,   // a peer that does not respond counts as empty
@@ -88,10 +91,10 @@ enum class Bug {
     kCoverUnseen,      // a copy counts as equal although clients get another current version there
     kUnlockFollows,    // a lock of a replica is lifted without the consent of its site
     // Bugs in nodes with several disks.
-    kStaleMirror,    // a start believes the first disk that has a log
+    kStaleMirror,    // a start trusts the first disk with a copy of the log, even if that is stale
     kSealedShrinks,  // an encrypted body is compressed although nobody has chosen that
     // Bugs in recovery.
-    kScrubSkipsMirror,  // the scrub leaves out a mirror of the metadata
+    kScrubSkipsMirror,  // the scrub leaves out one disk's copy of the metadata
     kHarmfulAdvice,     // a start advises a step that loses data, and does not say so
 };
 

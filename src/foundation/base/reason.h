@@ -14,13 +14,13 @@ enum class Reason : std::uint8_t {
     kNone,
     // Why a node does not start. Each of these has advice in base/advice.cc.
     kTooFewDisks,      // the missing disks could have newer metadata than those that are there
-    kNoCurrentMirror,  // only the missing disks have the current metadata
-    kPathUnreadable,   // no disk with a label was found, but this unreadable path could be one
+    kNoCurrentMirror,  // only the missing disks have a current copy (mirror) of the metadata
+    kPathUnreadable,   // no disk of the node was found, but this unreadable path could be one
     kMetadataDamaged,
-    kEpochDamaged,     // the file that lists the recoveries
-    kIdentityDamaged,  // hamster.format, a key, a certificate or the cluster secret
-    kSegmentsMissing,
-    kIncompleteCopy,  // a copied data directory lacks files that its original had
+    kEpochDamaged,     // the file that lists the cluster's recoveries is damaged
+    kIdentityDamaged,  // hamster.format, a key, a certificate or the cluster secret is damaged
+    kSegmentsMissing,  // segment files, which hold the shards, are missing
+    kIncompleteCopy,   // a copied data directory lacks files that its original had
     kRecoveryInterrupted,
     kPeersSilent,  // the metadata may be stale, and the other members do not respond
     kNoNode,       // the data directory is empty or missing
@@ -32,15 +32,15 @@ enum class Reason : std::uint8_t {
     kNoPermission,
     kStoreError,        // any other error of RocksDB
     kStoreDeviceError,  // RocksDB has met a device error
-    kDriveCutOff,       // the node has taken the drive out of use
+    kDriveCutOff,       // the node has stopped all I/O on a disk that hung or failed
     // Why a request has failed.
     kAccessDenied,  // by a policy
-    kNoBodyMemory,
+    kNoBodyMemory,  // the memory for the bodies of requests is used up
     kDiskFilledDuringUpload,
-    kLeaderOutOfReach,
-    kWritersWait,
-    kOtherCluster,  // the peer, or the join token, belongs to another cluster
-    kMalformedJoin,
+    kLeaderOutOfReach,  // this node reaches most voters, but not the leader
+    kWritersWait,       // the leader throttles writes until a lagging node has caught up
+    kOtherCluster,      // the peer, or the join token, belongs to another cluster
+    kMalformedJoin,     // a member could not understand the request to join
 };
 
 }  // namespace hamster::base

@@ -34,7 +34,7 @@ class SliceMemory {
     // the others can become empty.
     std::map<std::byte*, std::uint8_t> free_;
     std::size_t pages_ = 0;
-    std::size_t empty_ = 0;  // of them
+    std::size_t empty_ = 0;  // how many of those pages are wholly free
 };
 
 }  // namespace hamster::base

@@ -19,7 +19,7 @@ bool is_utf16(std::string_view saved);
 // quotes none of the input.
 Result<std::string> normalize_text(std::string_view saved);
 
-// Without the spaces, tabs and line ends around it.
+// Returns the text without the spaces, tabs and line ends around it.
 std::string_view trim_whitespace(std::string_view text);
 
 }  // namespace hamster::base
