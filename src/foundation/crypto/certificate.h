@@ -52,7 +52,7 @@ class SigningKey {
   public:
     explicit SigningKey(const Key256& seed) : seed_(seed) {}
     static SigningKey generate(KeySource* random) { return SigningKey(random->key()); }
-    // PKCS#8, not encrypted, as RFC 8410 writes it. kInvalid for anything else.
+    // Parse an unencrypted PKCS#8 key (RFC 8410). They fail with kInvalid for anything else.
     static Result<SigningKey> from_der(Bytes der);
     static Result<SigningKey> from_pem(std::string_view pem);
     // The results are secret: store them in a file of mode 0600, or encrypt them.
@@ -68,7 +68,7 @@ class SigningKey {
 // A well-formed X.509 certificate. Nothing in it has been verified.
 class Certificate {
   public:
-    // Exactly one certificate in canonical DER, else kInvalid.
+    // Fail with kInvalid unless the input is exactly one certificate in canonical DER.
     static Result<Certificate> from_der(Bytes der);
     static Result<Certificate> from_pem(std::string_view pem);
     [[nodiscard]] const std::string& der() const { return der_; }
@@ -88,7 +88,8 @@ class Certificate {
 class SigningRequest {
   public:
     static SigningRequest make(const SigningKey& key);
-    // Exactly one request in canonical DER, else kInvalid. Its signature is checked by issue().
+    // Fail with kInvalid unless the input is exactly one request in canonical DER. Its signature is
+    // checked by Issuer::issue().
     static Result<SigningRequest> from_der(Bytes der);
     static Result<SigningRequest> from_pem(std::string_view pem);
     [[nodiscard]] const std::string& der() const { return der_; }
@@ -123,13 +124,13 @@ class Issuer {
   public:
     // Creates a new CA. `cluster` must not be zero.
     static Issuer found(KeySource* random, ClusterId cluster, std::uint64_t now_ms);
-    // kInvalid when the key is not the certificate's.
+    // Fails with kInvalid if the key is not the one that the CA's certificate certifies.
     static Result<Issuer> from(ClusterCa ca, SigningKey key);
     [[nodiscard]] const ClusterCa& ca() const { return ca_; }
     [[nodiscard]] const SigningKey& key() const { return key_; }
 
-    // A certificate for the key of `request`, as `node`, which is not zero. kInvalid when the
-    // request is not for an Ed25519 key or not signed with it.
+    // Issues a certificate that binds the key of `request` to `node`, which must not be zero. Fails
+    // with kInvalid if the request is not for an Ed25519 key, or is not signed with it.
     [[nodiscard]] Result<Certificate> issue(KeySource* random, const SigningRequest& request,
                                             NodeId node, std::uint64_t now_ms) const;
 

@@ -13,7 +13,7 @@ namespace hamster::crypto {
 
 // `label` is what stands after BEGIN: "CERTIFICATE".
 std::string pem_encode(std::string_view label, base::Bytes der);
-// kInvalid unless `text` is one block of that label, of at most kMaxPem bytes.
+// Fails with kInvalid unless `text` is one block of that label, of at most kMaxPem bytes.
 Result<std::string> pem_decode(std::string_view label, std::string_view text);
 // Returns only the certificates of a CA file, as PEM. Everything else is dropped, because it may be
 // a private key. Fails with kInvalid if there is no certificate, or a damaged one. The error's

@@ -15,7 +15,8 @@
 
 namespace hamster::crypto {
 
-// Subjects: O is one of these, CN the id in hex.
+// In a subject name, the organization (O) is one of these two, and the common name (CN) is the id
+// of the cluster or node in hex.
 inline constexpr std::string_view kCaOrganization = "Hamster cluster";
 inline constexpr std::string_view kNodeOrganization = "Hamster node";
 inline constexpr std::string_view kUriScheme = "hamster://";
@@ -51,7 +52,7 @@ RequestPtr parse_request(Bytes der);
 KeyPtr to_openssl(const SigningKey& key);
 bool is_ed25519(const EVP_PKEY* key);  // false for null
 
-// O and CN, nothing else. `identity` is hex.
+// Sets the organization and the common name, and nothing else. `identity` is an id in hex.
 void set_name(X509_NAME* name, std::string_view organization, const std::string& identity);
 
 }  // namespace hamster::crypto

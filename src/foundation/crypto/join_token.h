@@ -27,7 +27,7 @@ using TokenId = base::Id128<TokenTag>;  // random
 
 // The most member addresses in a token: enough that some of them are up.
 inline constexpr std::size_t kMaxTokenAddresses = 8;
-// Length of one of them in bytes.
+// The greatest length of such an address, in bytes.
 inline constexpr std::size_t kMaxTokenAddress = 255;
 // Longest text that is looked at, in bytes; the longest token has 2,885.
 inline constexpr std::size_t kMaxTokenText = 4096;
@@ -68,7 +68,8 @@ struct StoredToken {
 // many, or one that is not host:port or exceeds kMaxTokenAddress bytes.
 Result<JoinToken> mint(KeySource* random, TokenClaims terms);
 
-// One word of printable ASCII without quotes or blanks: a secret until it is used or expires.
+// Returns one word of printable ASCII without quotes or blanks. It is a secret until it is used or
+// expires.
 std::string encode(const JoinToken& token);
 // White space around the token is ignored. Fails with kInvalid, and advice in the context, for
 // anything that encode() did not write. Only the cluster can tell whether the token is valid.

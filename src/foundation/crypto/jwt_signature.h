@@ -21,7 +21,8 @@ struct JsonWebKey {
 // Whether the algorithm is supported: RS256 to ES512. `none` and those with a shared secret are
 // not.
 bool is_jwt_algorithm(std::string_view algorithm);
-// Also returns false if the key is malformed, weak or of the wrong type.
+// Whether `signature` is valid for `text`. Also returns false if the key is malformed, weak or of
+// the wrong type.
 bool verify_jwt_signature(const JsonWebKey& key, std::string_view algorithm, std::string_view text,
                           std::string_view signature);
 

@@ -28,7 +28,7 @@ struct KeyServiceState {
     std::string sample;
 };
 
-// Control loop.
+// Call its methods only on the control loop.
 class KeyWrapper {
   public:
     virtual ~KeyWrapper() = default;
@@ -47,7 +47,8 @@ class KeyWrapper {
 
 // The wrappers that a node was configured with.
 struct KeyWrappers {
-    // Wraps new keys. If it is null, they are encrypted under the cluster secret.
+    // The current wrapper, which wraps new keys. If it is null, they are encrypted under the
+    // cluster secret, the key that all members share.
     std::shared_ptr<KeyWrapper> present;
     std::vector<std::shared_ptr<KeyWrapper>> older;  // used only to unwrap
 

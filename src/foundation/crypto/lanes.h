@@ -21,7 +21,7 @@ inline constexpr std::size_t kLaneBlock = 64;  // bytes
 
 struct LaneKernel {
     std::string_view name;
-    std::size_t lanes = 0;
+    std::size_t lanes = 0;  // how many messages it hashes at once
     bool does_sha256 = false;
     // Advances 1 to `lanes` messages by the same number of blocks.
     void (*advance)(const Lane* lanes, std::size_t count, std::size_t blocks) = nullptr;
@@ -32,7 +32,7 @@ std::span<const LaneKernel> lane_kernels();
 // Returns the fastest kernel. It may lack SHA-256 even if that is wanted.
 const LaneKernel& lane_kernel(bool wants_sha256);
 
-// Raw values.
+// The digests of one message, as raw bytes.
 struct LaneDigests {
     std::string md5;
     std::string sha256;  // empty if the kernel does not do it

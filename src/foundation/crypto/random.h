@@ -22,7 +22,7 @@ class KeySource {
     Key256 key();
 };
 
-// Any thread.
+// Draws from random_bytes(). Thread-safe.
 class OsKeySource final : public KeySource {
   public:
     void fill(MutableBytes out) override { random_bytes(out); }

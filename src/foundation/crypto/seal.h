@@ -25,14 +25,14 @@ inline constexpr std::size_t kMaxSecret = 64 * 1024;
 // one key may seal 2^32 secrets (NIST SP 800-38D section 8.3). `plaintext` must not exceed
 // kMaxSecret.
 std::string seal(KeySource* nonces, const Key256& key, Bytes plaintext, Bytes context);
-// The same with a nonce that the caller has drawn.
+// Like seal(), but takes a nonce that the caller has drawn, and appends the result to `out`.
 void append_sealed(Bytes nonce, const Key256& key, Bytes plaintext, Bytes context,
                    std::string* out);
 
 // Fails with kUnsupported for a newer format, and with kCorrupt for damaged data, a wrong key or a
 // wrong context.
 Result<std::string> open(const Key256& key, Bytes sealed, Bytes context);
-// The same for a secret that must be as long as `out`.
+// Like open(), but decrypts into `out`. The secret must be exactly as long as `out`.
 Result<void> open_into(const Key256& key, Bytes sealed, Bytes context, MutableBytes out);
 
 }  // namespace hamster::crypto

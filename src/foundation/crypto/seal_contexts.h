@@ -22,9 +22,11 @@ inline std::string for_master_key(std::string_view name, std::uint32_t version) 
 inline std::string for_client_secret(std::string_view issuer, std::string_view client_id) {
     return fmt::format("client secret\n{}\n{}", issuer, client_id);
 }
+// A feed target is a receiver of the cluster's change records, such as a webhook.
 inline std::string for_feed_target(std::string_view name) {
     return fmt::format("feed target\n{}", name);
 }
+// A remote is another S3 store, to which objects are replicated.
 inline std::string for_remote(std::string_view name, std::string_view access_key_id) {
     return fmt::format("remote\n{}\n{}", name, access_key_id);
 }

@@ -23,7 +23,7 @@ using base::Bytes;
 
 inline constexpr std::size_t kSecretFingerprintBytes = 16;
 // Returns a fingerprint that identifies a secret and reveals nothing else about it, so it may be
-// stored in the metadata.
+// stored in the metadata. There and in the parameters below it is called `mark`.
 std::string secret_fingerprint(const Key256& secret);
 
 class SecretRing {
@@ -40,13 +40,15 @@ class SecretRing {
     // while the ring is locked. Other errors are those of crypto::open().
     [[nodiscard]] Result<std::string> open(Bytes sealed, Bytes context) const;
 
+    // Returns the current secret.
     [[nodiscard]] Key256 present() const;
     // Returns all secrets, the current one first.
     [[nodiscard]] std::vector<Key256> all() const;
     // Returns the secret with this fingerprint, or nullopt if the ring lacks it.
     [[nodiscard]] std::optional<Key256> find(std::string_view mark) const;
     void add(const Key256& secret);
-    // Makes the secret with this fingerprint the current one. Returns false if the ring lacks it.
+    // Makes the secret with this fingerprint the current one. `number` counts the secrets that the
+    // cluster has had before it. Returns false if the ring lacks it.
     [[nodiscard]] bool use(std::string_view mark, std::uint32_t number);
 
     // Records that the ring lacks the secret that the cluster uses, until use() succeeds. Whatever
@@ -62,7 +64,7 @@ class SecretRing {
         Key256 secret;
     };
     struct Keys {
-        std::vector<Kept> kept;  // the present one first
+        std::vector<Kept> kept;  // the current secret comes first
         std::uint32_t number = 0;
         std::string why_locked{};
     };
