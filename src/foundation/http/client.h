@@ -30,7 +30,7 @@ struct ClientOptions {
     std::string address;  // if set, as unix:/path, all connections go there, whatever the URL says
     std::string ca_pem = {};  // instead of `ca_path`: the text of such a file
     AddressGuard guard = {};  // checks the addresses of servers, but not of proxies
-    bool can_abort = false;
+    bool can_abort = false;   // whether Client::abort() may be called
 };
 
 // A complete response, with its body in memory.
@@ -89,12 +89,12 @@ class Client {
         runtime::Time since;
     };
 
-    // Follows no redirect.
+    // Sends the request and reads the head of its response. It follows no redirect.
     runtime::Task<Result<Response>> exchange(const Request* request);
     runtime::Task<Dialed> connect(Origin origin, std::optional<Proxy> proxy,
                                   runtime::Time deadline);
     AbortSignal* abort_signal() { return options_.can_abort ? &abort_signal_ : nullptr; }
-    // Null: there is none.
+    // Takes an idle connection to this origin out of kept_. Returns null if there is none.
     std::unique_ptr<Connection> take_kept(const Origin& origin);
     void keep(const Origin& origin, std::unique_ptr<Connection> connection);
 

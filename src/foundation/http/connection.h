@@ -45,16 +45,16 @@ class Connection {
 
   private:
     Result<ResponseParser::Piece> parse();
-    // 0 at the end of the stream.
+    // Reads more input, and returns the number of bytes, or 0 at the end of the stream.
     runtime::Task<Result<std::size_t>> fill();
 
     std::unique_ptr<runtime::Stream> stream_;
     std::shared_ptr<void> watch_;
     ResponseParser parser_;
     base::Buffer input_;
-    std::size_t used_ = 0;  // of input_
+    std::size_t used_ = 0;  // the bytes of input_ that have been parsed
     bool has_response_begun_ = false;
-    bool has_ended_ = false;
+    bool has_ended_ = false;  // the server has ended the body by closing the connection
 };
 
 }  // namespace hamster::http

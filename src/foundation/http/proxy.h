@@ -22,7 +22,7 @@ struct Proxy {
 struct Proxies {
     std::string https;
     std::string http;
-    std::string exceptions;
+    std::string exceptions;  // NO_PROXY
 
     // `variable` works like getenv(): it returns null for a variable that is not set.
     static Proxies from(const std::function<const char*(const char*)>& variable);

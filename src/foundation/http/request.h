@@ -59,7 +59,8 @@ struct Request {
 Result<std::string> head_of(const Request& request, const Proxy* proxy);
 
 // Returns the URL to which the request is redirected, or nullopt if `answer` is the final response.
-// Fails with kDenied or kInvalid if the redirect must not be followed.
+// Fails with kDenied or kInvalid if the redirect must not be followed. `is_ca_named` says that the
+// client is configured with a CA, and does not use those of the system.
 Result<std::optional<Url>> redirect_of(const Request& request, const Head& answer,
                                        bool is_ca_named);
 

@@ -49,8 +49,8 @@ class ResponseParser {
     [[nodiscard]] bool is_done() const;
     // These three are valid once has_head() is true.
     [[nodiscard]] const Head& head() const { return head_; }
-    [[nodiscard]] bool ends_with_connection() const;
-    [[nodiscard]] bool keeps_connection() const;
+    [[nodiscard]] bool ends_with_connection() const;  // only a close ends the body
+    [[nodiscard]] bool keeps_connection() const;      // keep-alive
 
   private:
     struct State;
