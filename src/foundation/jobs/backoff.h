@@ -16,7 +16,7 @@ struct Backoff {
 
     // Returns the delay after this many consecutive failures, counted from 1.
     [[nodiscard]] runtime::Micros after(std::uint32_t failures) const;
-    // The same with jitter: up to half of the delay is taken off at random, so that callers that
+    // Returns that delay with jitter: up to half of it is taken off at random, so that callers that
     // failed together do not retry together.
     [[nodiscard]] runtime::Micros after(std::uint32_t failures, runtime::Random* random) const;
 };

@@ -37,8 +37,8 @@ enum class RunsOn : std::uint8_t { kEachNode, kLeader };
 struct Next {
     enum class Kind : std::uint8_t { kIdle, kMore, kBusy, kWaits, kDone };
     Kind kind = Kind::kIdle;
-    std::string what = {};
-    std::optional<runtime::Micros> rest = {};
+    std::string what = {};                     // of kWaits: what the job waits for
+    std::optional<runtime::Micros> rest = {};  // the delay before the next step, if not the usual
 
     // Nothing is left to do. The next step comes after Spec::every.
     static Next idle() { return {}; }
@@ -70,9 +70,12 @@ struct Spec {
     // Its failures raise an alarm of their own, so only a step that hangs counts as a stall.
     bool has_own_alarm = false;
     runtime::Micros every = std::chrono::seconds(1);  // the polling interval while idle
-    runtime::Micros first_after{0};
+    runtime::Micros first_after{0};                   // the delay before the first step
     std::optional<Backoff> retry = {};  // after a failed step; if unset, wait for `every`
-    runtime::World* loop = nullptr;     // where steps run; null: the control loop
+    // The event loop on which the steps run, given as its World (the loop's clock, disk, network
+    // and random source). Null means the control loop, the node's event loop for Raft and
+    // background work.
+    runtime::World* loop = nullptr;
     // A plain lambda that calls a coroutine. Steps of one job never overlap.
     std::function<Step(Job*)> step;
     // Called after the last step, when the node loses leadership or the job ends. It runs on the
@@ -88,7 +91,7 @@ struct Status : JobActivity {
     std::string subject;
     RunsOn who = RunsOn::kEachNode;
     bool is_chore = false;
-    std::string_view room;
+    std::string_view room;  // the name of the module under which the job logs
     bool is_stalled = false;
     bool is_of_disk = false;
 };
@@ -96,8 +99,8 @@ struct Status : JobActivity {
 // Its methods may be called from any event loop, except where noted.
 class Job {
   public:
-    // Group::add() creates and runs a job. A Job that is constructed directly is not run; it serves
-    // to call a step by hand.
+    // Group::add() (runner.h) creates and runs a job. A Job that is constructed directly is not
+    // run; it serves to call a step by hand. `control` is the World of the control loop.
     Job(runtime::World* control, Spec spec);
 
     // Returns false if the step must return soon, because the job is ending or the node has lost
@@ -136,6 +139,7 @@ class Job {
 
     runtime::Task<void> run(std::function<bool()> leads);
     runtime::Task<runtime::Micros> take_step();
+    // Records the outcome of a step, and returns the delay before the next one.
     runtime::Micros settle(Result<Next> next, runtime::Micros took);
     runtime::Task<void> resign();
     void lose_leadership();
@@ -152,7 +156,7 @@ class Job {
     bool is_woken_ = false;
     bool has_more_ = false;       // the last step returned Next::more()
     std::uint64_t asked_ = 0;     // calls of catch_up()
-    std::uint64_t answered_ = 0;  // those that may return
+    std::uint64_t answered_ = 0;  // how many of those calls may return
     runtime::Signal caught_up_;
     std::uint32_t failed_steps_ = 0;  // in a row
     mutable std::mutex mutex_;        // for the tracker

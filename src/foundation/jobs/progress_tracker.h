@@ -50,9 +50,12 @@ class ProgressTracker {
     [[nodiscard]] runtime::Micros still_for(runtime::Time now) const {
         return now - due_since_.value_or(now);
     }
+    // Returns the job's state as of `now`, for a status report.
     [[nodiscard]] JobActivity standing(runtime::Time now) const;
 
   private:
+    // A sample of the work that was left at some time. The estimate compares `older_` with the
+    // present; `newer_` replaces it once a minute.
     struct Mark {
         runtime::Time at;
         std::uint64_t left = 0;

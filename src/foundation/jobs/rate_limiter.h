@@ -21,7 +21,8 @@ class RateLimiter {
 
     // 0 means no limit. The new rate also applies to callers that are already waiting.
     void set_rate(std::uint64_t bytes_per_s);
-    // Returns false if `pause` did.
+    // Waits, by calling `pause`, until the caller may transfer `bytes`. Returns false if `pause`
+    // did.
     runtime::Task<bool> take(std::uint64_t bytes, Pause pause);
 
   private:

@@ -1,5 +1,6 @@
 // Saves the position of a long background job, so that the job can resume there after a restart.
-// The position is one number in a file of this node (docs/formats/bookmark.md).
+// The position is one number in a file of this node, which is called a bookmark
+// (docs/formats/bookmark.md).
 //
 // The file may be lost, stale or too far ahead. So the position is only a hint where to begin, and
 // never proves that the work before it is done. A failure to save is not reported to the caller.

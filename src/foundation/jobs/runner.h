@@ -19,8 +19,9 @@ namespace hamster::jobs {
 
 class Runner {
   public:
-    // `leads` tells whether this node is the Raft leader. Without it the node is taken for a
-    // single-node cluster, and always is.
+    // `control` is the control loop's World: its clock, disk, network and random source. `leads`
+    // tells whether this node is the Raft leader. Without it the node is taken for a single-node
+    // cluster, and is always the leader.
     explicit Runner(runtime::World* control, std::function<bool()> leads = {})
         : control_(control), leads_(std::move(leads)) {}
 
@@ -40,6 +41,7 @@ class Runner {
     std::vector<std::weak_ptr<Job>> jobs_;
 };
 
+// The jobs of one component, which are ended together. It has nothing to do with a Raft group.
 class Group {
   public:
     // `runner` must outlive the group. `room` is the module name under which errors are logged, and
