@@ -30,6 +30,7 @@ class AdaptiveLimit {
         Us client = 0;  // spent waiting for its client while it held a slot
     };
 
+    // `first` is the initial limit.
     AdaptiveLimit(Range range, std::uint32_t first);
 
     [[nodiscard]] std::uint32_t value() const { return static_cast<std::uint32_t>(limit_); }
@@ -39,6 +40,7 @@ class AdaptiveLimit {
     // too.
     [[nodiscard]] bool is_saturated() const { return is_saturated_; }
 
+    // Records how many turns are running now.
     void note_working(std::uint32_t working);
     // Records that a request found no free slot.
     void note_full() { window_.was_full = true; }
@@ -56,6 +58,7 @@ class AdaptiveLimit {
         std::uint32_t most_working = 0;
         bool was_full = false;
     };
+    // The longest that a turn should take: the baseline plus the target queueing delay.
     [[nodiscard]] Us allowed() const;
     void learn_baseline(Us own, bool is_quiet);
 

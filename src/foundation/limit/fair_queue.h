@@ -1,6 +1,6 @@
-// The queue in which requests of one class wait for a concurrency slot of the `Limiter`. Each user
-// has a queue of their own, and these are served round-robin, so a user who sends more requests
-// does not get a larger share.
+// The queue in which requests of one class (a kind of request, such as small reads) wait for a
+// concurrency slot of the `Limiter`. Each user has a queue of their own, and these are served
+// round-robin, so a user who sends more requests does not get a larger share.
 //
 // A new request is rejected if its user's queue is full, or if it waits too long. An admitted
 // request, that is, one that has begun and waits to transfer its next MiB, is never rejected. The
@@ -53,10 +53,10 @@ class FairQueue {
     // One user's requests. The three queues are listed in order of priority.
     struct UserQueue {
         std::deque<Ticket*> admitted;
-        std::deque<Ticket*> retries;
-        std::deque<Ticket*> fresh;
-        std::uint64_t turns_since_new_one = 0;
-        std::size_t sending = 0;  // new requests whose body is being sent
+        std::deque<Ticket*> retries;  // new requests whose client says that it has tried before
+        std::deque<Ticket*> fresh;    // all other new requests
+        std::uint64_t turns_since_new_one = 0;  // admitted requests served since the last new one
+        std::size_t sending = 0;                // new requests whose body is being sent
 
         [[nodiscard]] std::size_t new_ones() const { return retries.size() + fresh.size(); }
         [[nodiscard]] bool empty() const { return admitted.empty() && new_ones() == 0; }
@@ -66,7 +66,7 @@ class FairQueue {
     };
 
     std::map<std::uint64_t, UserQueue> queues_;  // by user; none is empty
-    std::uint64_t last_served_ = 0;
+    std::uint64_t last_served_ = 0;              // the user whose request was popped last
     std::size_t size_ = 0;
 };
 

@@ -19,6 +19,7 @@ class LatencyMonitor {
     // Records a turn. If repair is interfering (`is_disturbed`), the turn does not change a normal
     // latency that is already known.
     void add(Us took, Us now, bool is_disturbed);
+    // Returns how many turns were compared with the normal latency, and how many were late.
     [[nodiscard]] LatencyCounts delays() const { return delays_; }
     // Whether it has counted a turn in the last seconds.
     [[nodiscard]] bool has_clients(Us now) const { return now < has_clients_until_; }
@@ -33,8 +34,8 @@ class LatencyMonitor {
     void learn();
 
     Batch batch_;
-    std::deque<Batch> batches_;  // oldest first
-    std::optional<Us> late_from_;
+    std::deque<Batch> batches_;    // oldest first
+    std::optional<Us> late_from_;  // a turn that takes this long is late; unset until it is learned
     LatencyCounts delays_;
     Us has_clients_until_ = 0;
 };

@@ -107,6 +107,7 @@ class Limiter {
       private:
         std::map<std::uint64_t, std::uint32_t> counts_;
     };
+    // The limit, the queue and the running turns of one request class.
     struct Lane {
         AdaptiveLimit limit;
         FairQueue queue = {};
@@ -115,6 +116,7 @@ class Limiter {
     };
 
     Lane& lane_of(Class work) { return lanes_[std::to_underlying(work)]; }
+    // Whether a concurrency slot is available to this user.
     [[nodiscard]] bool has_place(const Lane& lane, std::uint64_t user) const;
     [[nodiscard]] bool may_admit(Class work, std::uint64_t user, LoadSnapshot moment) const;
     void begin_turn(Ticket* ticket, Us now);
@@ -129,10 +131,10 @@ class Limiter {
     std::vector<Lane> lanes_;  // by class
     std::uint32_t admitted_ = 0;
     PerUser admitted_of_;
-    std::vector<Ticket*> decided_;
+    std::vector<Ticket*> decided_;  // what take_decided() returns next
     LatencyMonitor small_turns_;
     LatencyMonitor large_turns_;
-    Us disturbed_until_ = 0;
+    Us disturbed_until_ = 0;  // until then, repair counts as running
     Us ticked_at_ = 0;
     Us overloaded_until_ = 0;
     Us first_refusal_at_ = 0;

@@ -43,7 +43,7 @@ class Rates {
     Account& account_of(std::uint64_t user, Rate rate, Us now);
 
     std::map<std::uint64_t, Account> accounts_;
-    Us swept_at_ = 0;
+    Us swept_at_ = 0;  // when the accounts of idle users were last removed
 };
 
 }  // namespace hamster::limit

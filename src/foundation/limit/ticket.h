@@ -27,7 +27,7 @@ enum class Class : std::uint8_t {
     kSmallWrite,
     kLargeWrite,
     kListing,
-    kControl,
+    kControl,  // buckets and their settings, object locks, IAM and STS
 };
 inline constexpr std::array kClasses{Class::kSmallRead,  Class::kLargeRead, Class::kSmallWrite,
                                      Class::kLargeWrite, Class::kListing,   Class::kControl};
@@ -65,7 +65,7 @@ struct Ticket {
     std::size_t place = 0;     // its index among the working tickets
 
     // The request's own thread changes these without the limiter's lock.
-    Us client_wait = 0;  // in this turn
+    Us client_wait = 0;  // how long this turn has waited for its client
     // If the turn is still waiting for its client at this time, it loses its slot.
     std::atomic<Us> away_from{kNever};
 };
