@@ -1,9 +1,10 @@
 // A proxy that lets one event loop use a Stream that belongs to another. Each operation is
 // forwarded to the owning loop, and the caller resumes on its own.
 //
-// Connections to the admin address belong to the control loop, which runs Raft and must not spend
-// its time on hashing and erasure-coding uploads. With this proxy it only moves the bytes, and an
-// I/O loop does the rest.
+// Connections to the admin address, where a node serves its console and admin API, belong to the
+// control loop. That loop runs Raft and must not spend its time on hashing and erasure-coding
+// uploads. With this proxy it only moves the bytes, and an I/O loop (one that serves S3 requests)
+// does the rest.
 #pragma once
 
 #include <optional>

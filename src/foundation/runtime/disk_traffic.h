@@ -36,6 +36,7 @@ class DiskTraffic {
         std::uint64_t operations = 0;
         std::uint64_t bytes = 0;
     };
+    // The counters at one moment.
     struct Mark {
         Amount ended;  // read first, so that it never exceeds `begun`
         Amount begun;

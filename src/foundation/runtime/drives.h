@@ -1,5 +1,6 @@
 // Interfaces for a node that stores data on several devices. A `Drive` is one open data directory,
-// with its files (`Disk`), its block device and its blocking threads. `Drives` opens them.
+// which the manual calls a disk. It consists of the interface to its files (`Disk`), the hardware
+// below it (`Device`) and its blocking threads. `Drives` opens them.
 //
 // A failing device can block a system call for ever, and must not take the node with it. So a drive
 // can be guarded: its system calls then run on threads of its own, under a timeout. A guarded drive
@@ -64,7 +65,8 @@ class Drives {
   public:
     virtual ~Drives() = default;
     // Writes nothing, except that `create` creates a missing directory. Fails with kNotFound,
-    // kDenied or kIo, or with kTimeout if the path hangs. Control loop only.
+    // kDenied or kIo, or with kTimeout if the path hangs. Call it only on the control loop, the
+    // node's event loop for Raft and background work.
     virtual Task<Result<std::shared_ptr<Drive>>> open(std::string path, bool create) = 0;
     // Returns the mount points of local file systems, without accessing any of them.
     virtual std::vector<std::string> mount_points() = 0;

@@ -43,6 +43,7 @@ Task<FramedRead> read_framed(File* file, RecordLayout framing);
 class FramingFile : public File {
   public:
     virtual Task<FramedRead> read_framed(RecordLayout framing) = 0;
+    // Whether timed writes on the file's drive take as long as on a hard disk.
     [[nodiscard]] virtual bool is_on_slow_device() const = 0;
 };
 // Whether timed writes on the file's drive take as long as on a hard disk. Returns nullopt if the

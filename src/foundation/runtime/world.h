@@ -96,7 +96,7 @@ struct TimedWrite {
 class File {
   public:
     virtual ~File() = default;
-    // Fewer bytes than asked only at the end of the file. kIo on a device error.
+    // Returns fewer bytes than asked only at the end of the file. Fails with kIo on a device error.
     virtual Task<Result<std::size_t>> read(std::uint64_t offset, MutableBytes out) = 0;
     // Written and on stable storage (data and the metadata needed to read it) when it returns.
     // kNoSpace leaves the file usable; after kIo the caller must stop using the file.
@@ -143,8 +143,9 @@ struct Inode {
 class DiskQuota;  // disk_quota.h
 class Drive;      // drives.h
 
-// The data directory. Paths are relative to it, '/'-separated, and never contain user input.
-// Directory operations (create, rename, remove) are durable once sync_dir(parent) returned.
+// A data directory, and not the hardware below it. Paths are relative to it, '/'-separated, and
+// never contain user input. Directory operations (create, rename, remove) are durable once
+// sync_dir(parent) returned.
 class Disk {
   public:
     virtual ~Disk() = default;
@@ -206,7 +207,8 @@ struct LocalProcess {
 class Stream {
   public:
     virtual ~Stream() = default;
-    // 0 at the end of the stream. kClosed on reset, kTimeout once the deadline has passed.
+    // Returns 0 at the end of the stream. Fails with kClosed on a reset, and with kTimeout once the
+    // deadline has passed.
     virtual Task<Result<std::size_t>> read_some(MutableBytes out) = 0;
     // Writes every piece, in order.
     virtual Task<Result<void>> write(std::vector<Bytes> pieces) = 0;

@@ -18,7 +18,8 @@ Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, BlockingP
 
 struct IoDispatcher;  // drives/calls.h
 
-// The same for the directory of a `Drive`. Open files keep `drive` alive.
+// Like the above, but for the directory of a `Drive` (runtime/drives.h), whose blocking calls run
+// through `runner`. Open files keep `drive` alive.
 Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const IoDispatcher& runner,
                                         std::weak_ptr<Drive> drive);
 

@@ -24,7 +24,8 @@ class ThreadPool final : public BlockingPool {
     // Additional threads for WorkKind::kBackground, started with the first such job. There are
     // enough that a short job seldom waits for a long one.
     static constexpr std::size_t kBackgroundThreads = 4;
-    // The same for WorkKind::kReads: enough to keep an SSD busy.
+    // Additional threads for WorkKind::kReads, likewise started on demand. There are enough to keep
+    // an SSD busy.
     static constexpr std::size_t kReadingThreads = 16;
 
     // Of the `threads`, at most `computing` (at least 1) run CPU-bound jobs at a time, and at most
@@ -45,6 +46,7 @@ class ThreadPool final : public BlockingPool {
         std::uint64_t number = 0;  // in order of arrival
     };
     void run();
+    // Posts to background_ or reading_, which it creates when needed.
     void post_apart(std::move_only_function<void()> work, WorkKind kind);
     std::optional<Job> next();  // under mutex_
 
@@ -52,8 +54,8 @@ class ThreadPool final : public BlockingPool {
     const std::size_t max_waiting_;
     std::mutex mutex_;
     std::condition_variable filled_;
-    std::deque<Job> waits_;
-    std::deque<Job> computes_;
+    std::deque<Job> waits_;     // queued jobs that block
+    std::deque<Job> computes_;  // queued CPU-bound jobs
     std::uint64_t posted_ = 0;
     std::size_t computing_ = 0;
     std::size_t waiting_ = 0;

@@ -54,7 +54,7 @@ class Connection {
     void leave_loop();
     void join(const LoopExecutor& loop, std::shared_ptr<Ticker> ticker);
     [[nodiscard]] bool is_open() const { return socket.is_open(); }
-    [[nodiscard]] bool has_ended();  // as Stream's
+    [[nodiscard]] bool has_ended();  // whether either side has closed or reset it
     // Converts a failed operation to an Error, by its cause: the deadline, a local close, or the
     // peer.
     [[nodiscard]] Error explain(const ErrorCode& error, const char* what) const;
@@ -73,7 +73,7 @@ class Connection {
     void unlink();
 
     std::shared_ptr<Ticker> ticker_;
-    Fd between_loops_;
+    Fd between_loops_;  // holds the socket between leave_loop() and join()
     Time deadline_ = Time::never();
     bool timed_out_ = false;
     unsigned inline_operations_ = 0;

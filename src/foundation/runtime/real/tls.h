@@ -64,9 +64,10 @@ Result<SslPtr> make_client(SSL_CTX* context, const std::string& server_name, boo
 // malformed. A context keeps its own copy of the credentials.
 Result<SslContextPtr> make_node_server_context(const NodeTls& tls);
 Result<SslContextPtr> make_node_client_context(const NodeTls& tls);
+// Create the TLS state of one accepted, or one outgoing, connection between nodes.
 SslPtr accept_node(SSL_CTX* context);
 SslPtr call_node(SSL_CTX* context);
-// As Stream::peer_certificates() says.
+// Returns the peer's certificate chain in DER, leaf first.
 std::vector<std::string> peer_certificates(const SSL* ssl);
 
 std::unique_ptr<Stream> make_tls_stream(ConnectionPtr connection, SslPtr ssl);

@@ -48,7 +48,7 @@ class TlsWriteBuffer {
 
     Connection* connection_;
     base::Buffer records_;
-    bool has_gap_ = false;
+    bool has_gap_ = false;  // unsent records were dropped, so all later writes fail
 };
 
 }  // namespace hamster::runtime::real

@@ -17,7 +17,7 @@ std::optional<std::string> unix_path(std::string_view address);
 // Listens on a socket that only its owner can read and write. Replaces a stale socket file, so the
 // caller must hold a lock that proves that no other process listens there.
 Result<Fd> listen_unix(const std::string& path, int backlog);
-// kNotFound when there is no socket; kIo when nobody listens.
+// Fails with kNotFound if there is no socket, and with kIo if nobody listens on it.
 Result<Fd> connect_unix(const std::string& path);
 
 }  // namespace hamster::runtime::real

@@ -36,14 +36,14 @@ struct Pipe {
 };
 
 struct End {
-    std::string name;     // address:port, as the peer sees it
-    std::string machine;  // or the harness
-    std::uint32_t incarnation = 0;
+    std::string name;               // address:port, as the peer sees it
+    std::string machine;            // or the harness
+    std::uint32_t incarnation = 0;  // the run of the machine's process that owns this end
     bool closed = false;
     Time closed_at{};
     bool reset = false;
     std::shared_ptr<const NodeTls> tls;  // the credentials that it presents; null without TLS
-    bool is_handshake_done = false;      // its handshake is done
+    bool is_handshake_done = false;      // whether this end has completed the TLS handshake
     Time deadline = Time::never();
     Time alarm = Time::never();  // the earliest pending timer for the deadline
     WaiterList waiters;          // its reader and its writer; both check again when woken

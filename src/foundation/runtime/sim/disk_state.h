@@ -25,10 +25,10 @@ struct Node {
 
     const bool is_directory;
     using Entries = std::map<std::string, std::shared_ptr<Node>, std::less<>>;
-    Entries cached;           // directories
-    Entries durable;          // directories
-    FileState file;           // files
-    Inode inode;              // files; durable at once
+    Entries cached;           // of a directory: the entries that the process sees
+    Entries durable;          // of a directory: the entries that are certain to survive a crash
+    FileState file;           // of a file: its content
+    Inode inode;              // of a file: its attributes, which are durable at once
     std::uint32_t links = 0;  // names in cached directories
     std::uint32_t opens = 0;  // handles of the running incarnation
 };
@@ -39,7 +39,7 @@ struct DiskImage {
 };
 
 DiskImage image_of(const NodePtr& root);
-// Every sector of every file in it.
+// Makes every sector of every file below `root` readable again.
 void make_tree_readable(const NodePtr& root);
 
 class DiskState {
@@ -51,7 +51,7 @@ class DiskState {
 
     // --- the tree, as the running incarnation sees it
     [[nodiscard]] Result<NodePtr> find(std::string_view path) const;
-    // Null when absent; kNotFound when the parent is.
+    // Returns null if the name is absent. Fails with kNotFound if its parent directory is.
     [[nodiscard]] Result<NodePtr> find_or_null(std::string_view path) const;
     Result<NodePtr> create(std::string_view path, bool directory);
     Result<void> remove(std::string_view path);
@@ -59,7 +59,8 @@ class DiskState {
     void opened(Node& node);
     void closed(Node& node);
 
-    // Directory changes issued before the mark become durable, or never will.
+    // A sync of a directory takes a mark when it begins. finish_sync() makes the changes before
+    // that mark durable, and after fail_sync() they never will be.
     [[nodiscard]] std::uint64_t sync_mark() const { return next_change_; }
     void finish_sync(const NodePtr& directory, std::uint64_t mark);
     void fail_sync(const NodePtr& directory, std::uint64_t mark);
@@ -81,10 +82,12 @@ class DiskState {
     }
 
     // --- crashes and faults
-    // Passes an I/O boundary. True: the machine ends here; the caller must wait on halted().
+    // Passes an I/O boundary. Returns true if the machine crashes here; the caller must then wait
+    // on halted().
     bool boundary();
     [[nodiscard]] WaiterList& halted() { return halted_; }
     [[nodiscard]] bool crash_due() const { return crash_due_; }
+    // Schedules a crash at the n-th I/O boundary from now.
     void arm(std::uint64_t n) { crash_after_ = n; }
     void disarm();
     [[nodiscard]] std::uint64_t boundaries() const { return boundaries_; }
@@ -98,6 +101,7 @@ class DiskState {
 
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
     void set_faults(const DiskFaults& faults) { faults_ = faults; }
+    // Returns true with a probability of `ppm` in a million.
     bool draw(std::uint32_t ppm) { return ppm != 0 && random().below(1'000'000) < ppm; }
     // How long an operation takes: between low and high, or far longer when the disk is slow.
     Micros delay(std::int64_t low_us, std::int64_t high_us);
@@ -109,8 +113,9 @@ class DiskState {
     void trace(std::string_view operation, std::uint64_t a, std::uint64_t b);
 
     [[nodiscard]] Result<NodePtr> find_durable(std::string_view path) const;
+    // Removes the name from the cached tree, the durable tree and all pending changes.
     void erase_everywhere(const std::string& path);
-    // Nothing is left of it, as after the disk was replaced. Only between incarnations.
+    // Erases everything, as if the disk were replaced. Only between incarnations.
     void empty();
     // Changes places with a second disk, which is empty at first. Only between incarnations.
     void swap_disks();

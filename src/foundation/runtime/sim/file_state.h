@@ -34,21 +34,22 @@ class FileState {
     // older changes, which may or may not survive.
     [[nodiscard]] Image certain() const;
 
-    // Into the cache; durable after a sync that starts later.
+    // Applies the change to the cache. It is durable after a sync that starts later.
     void apply(FileChange change);
-    // A durable write: in flight from begin() to finish() or fail().
+    // A durable write is in flight from begin_durable() to finish_durable() or fail_durable().
     ChangeNumber begin_durable(FileChange change);
     void finish_durable(ChangeNumber number);
     void fail_durable(ChangeNumber number, Random& random);  // whole, torn or absent
-    // Everything before the mark becomes durable, or is lost for good while the cache still shows
-    // it.
+    // A sync takes a mark when it begins. finish_sync() makes all changes before that mark durable.
+    // After fail_sync() they are lost for good, although the cache still shows them.
     [[nodiscard]] ChangeNumber sync_mark() const { return next_; }
     void finish_sync(ChangeNumber mark);
     void fail_sync(ChangeNumber mark);
     // Each change that is not durable is kept, lost or torn.
     void crash(Random& random);
     void flip_bit(std::uint64_t bit);
-    // These three change what is cached and what is durable at once.
+    // These three change what is cached and what is durable at once. make_unreadable() returns
+    // false if the file has no sector at `offset`.
     bool make_unreadable(std::uint64_t offset);
     void make_readable();
     void cut(std::uint64_t size);

@@ -29,7 +29,7 @@ class Mounts {
   public:
     Mounts(Scheduler* scheduler, std::string machine, std::shared_ptr<DiskState> first);
 
-    // As those of Machine.
+    // These four implement the methods of `Machine` (simulator.h) with the same names.
     Volume& volume(const std::string& path);
     Volume& mount_new(const std::string& path);
     void mount(const std::string& path, Volume& volume) { by_path_[path] = &volume; }
@@ -51,7 +51,7 @@ class Mounts {
     std::map<std::string, Volume*> bare_;  // what a path shows while nothing is mounted there
 };
 
-// For one incarnation, whose pool is `pool`.
+// Creates the `Drives` for one run of the machine's process, whose thread pool is `pool`.
 std::unique_ptr<Drives> make_drives(Scheduler* scheduler, Mounts* mounts, BlockingPool* pool);
 
 }  // namespace hamster::runtime::sim

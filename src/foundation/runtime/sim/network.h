@@ -54,7 +54,7 @@ class NetworkState {
     [[nodiscard]] Time horizon(const std::string& from, const std::string& to) const;
     // Woken whenever a link has healed.
     WaiterList& links_changed() { return links_changed_; }
-    // Resets what the ended incarnation had open.
+    // Resets the connections of a crashed incarnation (one run of a machine's process).
     void crash(std::uint32_t incarnation);
 
     Result<std::uint16_t> add_listener(SimListener* listener, std::string machine,
@@ -63,7 +63,7 @@ class NetworkState {
     [[nodiscard]] bool is_taken(const std::string& address) const;
     // Listeners of several loops on one address take turns. Null when nobody listens.
     SimListener* find_listener(const std::string& address);
-    // Where an address is or was listened on, or would be.
+    // Returns the machine on which an address is or was listened on, or would be.
     [[nodiscard]] std::string machine_of(const std::string& address) const;
     void add_connection(const ConnectionPtr& connection);
 
@@ -85,7 +85,7 @@ class NetworkState {
     };
     struct Link {
         LinkFaults faults;
-        Time since;  // cut since
+        Time since;  // when it was cut
     };
     [[nodiscard]] const Link* find_link(const std::string& from, const std::string& to) const;
     [[nodiscard]] std::vector<ConnectionPtr> live_connections() const;

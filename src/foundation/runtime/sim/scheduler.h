@@ -138,7 +138,7 @@ class Scheduler {
     [[nodiscard]] TimedRandom stream(std::string_view name, std::uint64_t number = 0) const {
         return {mix_text(mix64(seed_) + number, name), &now_};
     }
-    // Of the handler that runs now; null outside handlers.
+    // Returns the incarnation of the handler that runs now, or null outside handlers.
     [[nodiscard]] Incarnation* running() const { return running_; }
     void trace(std::uint64_t event) { trace_ = mix64(trace_ ^ event); }
     void trace(std::string_view event) { trace_ = mix_text(trace_, event); }
@@ -165,7 +165,7 @@ class Scheduler {
     };
     // Appends the ready handlers of one incarnation to `out`, in order.
     void take_ready(const Incarnation* owner, std::deque<Action>& out);
-    // The same with its timers.
+    // Appends the actions of its timers to `out`.
     void take_timers(const Incarnation* owner, std::deque<Action>& out);
     void run(HandlerPtr handler);
 

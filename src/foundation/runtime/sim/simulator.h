@@ -6,11 +6,12 @@
 // A task that belongs to one incarnation must not await a task that runs on another: when that one
 // dies, so does the waiting frame. Use run_on(), or spawn and a flag.
 //
-// A Machine keeps its disk across crashes. boot() gives the World of a new incarnation of the
-// process on it; crash() ends the incarnation: its executor discards what is queued, all its
-// waiters are destroyed without being resumed, its disk loses (whole or torn) what was not synced.
-// Crash is not cancellation: no frame resumes, no catch block runs. Objects of the node that live
-// outside frames are destroyed by their owner inside teardown():
+// A Machine keeps its disk across crashes. boot() gives the World (clock, disk, network and random
+// source) of a new incarnation of the process on it; crash() ends the incarnation: its executor
+// discards what is queued, all its waiters are destroyed without being resumed, its disk loses
+// (whole or torn) what was not synced. Crash is not cancellation: no frame resumes, no catch block
+// runs. Objects of the node that live outside frames are destroyed by their owner inside
+// teardown():
 //     machine.crash([&] { node.reset(); });
 #pragma once
 
@@ -145,9 +146,11 @@ class Machine {
     void disarm_crash();
     [[nodiscard]] std::uint64_t io_count() const;  // boundaries passed since boot
 
-    // Of the running incarnation. The I/O boundaries of all volumes count together.
+    // Returns the drives of the running incarnation. The I/O boundaries of all volumes count
+    // together.
     Drives& drives();
-    // What is at this absolute path. A path that is new gets an empty volume.
+    // Returns the volume (simulated file system) at this absolute path. A path that is new gets an
+    // empty volume.
     Volume& volume(const std::string& path);
     // These three change what the path leads to. A Drive that is open stays on its volume.
     Volume& mount_new(const std::string& path);
@@ -176,7 +179,7 @@ class Machine {
     // Rolls the disk back to the image, which can be used again. Asserts that no incarnation is
     // running.
     void set_back(const DiskImage& image);
-    // Of a file as the running incarnation sees it; 0: there is none.
+    // Returns the size of a file as the running incarnation sees it, or 0 if there is no such file.
     [[nodiscard]] std::uint64_t size_of(const std::string& path) const;
     void remove_file(const std::string& path);
     // Names in a directory, durable ones, sorted; empty when there is no such directory.

@@ -44,7 +44,8 @@ class Volume {
     // on it fails from now on.
     void set_back(const DiskImage& image);
 
-    // As those of Machine.
+    // These do for this volume what the methods of `Machine` (simulator.h) with the same names do
+    // for a machine's first one.
     [[nodiscard]] Result<std::string> durable_content(const std::string& path) const;
     [[nodiscard]] std::vector<std::string> durable_names(const std::string& path) const;
     void flip_bit(const std::string& path, std::uint64_t bit);

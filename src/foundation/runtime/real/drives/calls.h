@@ -53,7 +53,8 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
 
     explicit DriveCalls(std::string path) : path_(std::move(path)) {}
     ~DriveCalls();
-    // Once, before the first call on a file. Blocks.
+    // Binds this object to the drive's open directory. Call it once, before the first call on a
+    // file. Blocks.
     Result<void> attach(int directory);
     // A path under /proc/self/fd that leads to the directory, whatever is later mounted at its
     // original path. Empty if there is no /proc.
@@ -68,6 +69,7 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     [[nodiscard]] bool is_cut_off() const { return is_cut_off_; }
     // Whether calls must go through here.
     [[nodiscard]] bool is_needed() const { return is_guarded() || is_cut_off(); }
+    // Returns the error with which calls fail once the drive is cut off.
     [[nodiscard]] std::unexpected<Error> refusal() const;
 
     // Cuts the drive off if a call has exceeded the timeout. Call it several times a second.
@@ -132,6 +134,8 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
             answer;                  // called under the mutex; may be null
         Time begun = Time::never();  // when a thread took it
     };
+    // These run `work` and wait for it. They return false if the drive was cut off, or the timeout
+    // elapsed, before it had ended.
     Task<bool> await(Work work, CallKind kind);
     bool wait(Work work, std::optional<Micros> timeout);
     void begin(Work work, CallKind kind, std::move_only_function<void(bool)> answer);
@@ -158,17 +162,17 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     mutable std::mutex mutex_;  // guards what follows
     std::string why_;
     std::map<std::uint64_t, Call> calls_;
-    Time progress_;
-    Time resumed_;  // after a pause of the process
+    Time progress_;  // when a call with CallKind::is_progress last completed
+    Time resumed_;   // when the process last resumed after being suspended
     std::vector<Fd> locks_;
     std::size_t locks_taken_ = 0;  // also those that are being freed
     std::condition_variable unlocked_;
     Result<DiskSpace> space_;
     Time measured_;
     ElasticThreadPool threads_{"drive", kThreads};
-    ElasticThreadPool holding_{"drive-call",
-                               2 * kThreads};  // more than the drive's pool can occupy
-    ElasticThreadPool low_{"drive-low", kThreads};
+    ElasticThreadPool holding_{"drive-call",        // for calls with CallKind::holds_caller
+                               2 * kThreads};       // more than the drive's pool can occupy
+    ElasticThreadPool low_{"drive-low", kThreads};  // for callers with a low priority
     ElasticThreadPool reading_{"drive-read", kThreads, /*use_batch_scheduling=*/true};
     ElasticThreadPool bulk_{"drive-bulk", kBulkThreads};
 };
