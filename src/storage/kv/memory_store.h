@@ -64,7 +64,7 @@ class MemoryStore final : public Store {
     [[nodiscard]] bool is_behind() const override;
     std::shared_ptr<const Snapshot> snapshot() const override;
     runtime::Task<Result<void>> flush() override;
-    // Opening has read all of it.
+    // Reads nothing, because open() has already read the whole file.
     runtime::Task<Result<void>> verify() override {
         if (is_damaged_) co_return fail(Code::kCorrupt, path_ + ": a part of it is damaged");
         co_return Result<void>{};
@@ -73,12 +73,13 @@ class MemoryStore final : public Store {
     [[nodiscard]] std::uint64_t unflushed_bytes() const override;
     [[nodiscard]] bool is_damaged() const override { return is_damaged_; }
 
-    // Takes the content of a file that flush() wrote. kCorrupt when it does not verify.
+    // Takes the content of a file that flush() wrote. Fails with kCorrupt if it does not verify.
+    // With `opens_damaged`, a wrong checksum only marks the store as damaged.
     Result<void> load(std::string_view content, bool opens_damaged = false);
 
   private:
     [[nodiscard]] Tree tree() const;
-    // What the last flush wrote. kCorrupt.
+    // Reads the file that the last flush wrote. Fails with kCorrupt if it is damaged.
     runtime::Task<Result<void>> read_back();
 
     runtime::World* world_;
@@ -91,12 +92,13 @@ class MemoryStore final : public Store {
     Tree tree_;
     std::uint64_t disk_bytes_ = 0;
     std::uint64_t written_bytes_ = 0;  // by all batches so far
-    std::uint64_t flushed_bytes_ = 0;  // of these
+    std::uint64_t flushed_bytes_ = 0;  // how many of those bytes are flushed
     std::optional<Error> failed_;      // a flush failed: what is on the disk is not known
 };
 
 // "HAMKV\0\0\1", count, then length-prefixed keys and values, then XXH3-64 of all before it.
 std::string encode_tree(const Tree& tree);
+// If `is_summed` is false, the checksum is not verified.
 Result<Tree> decode_tree(std::string_view content, bool is_summed = true);
 
 }  // namespace hamster::kv

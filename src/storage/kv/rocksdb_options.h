@@ -10,12 +10,14 @@
 namespace hamster::kv {
 
 inline constexpr int kMaxWriteBuffers = 3;  // full memtables, at which a write waits for a flush
-inline constexpr int kSlowingTables = 20;   // in level 0: from so many on, RocksDB slows writes
+// from this many table files in level 0 on, RocksDB slows writes
+inline constexpr int kSlowingTables = 20;
 
-// `env` outlives what is opened with them.
+// Returns the options for a store. `env` must outlive whatever is opened with them.
 rocksdb::Options tuned(const Options& options, rocksdb::Env* env);
 
-// A table that is opened with them reads all of its index and filter from the disk.
+// Returns options for verifying a table file. With them, all of its index and filter are read from
+// the disk.
 rocksdb::Options tuned_to_verify(rocksdb::Env* env);
 
 }  // namespace hamster::kv

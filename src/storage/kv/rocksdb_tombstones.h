@@ -27,13 +27,14 @@ namespace hamster::kv {
 struct TombstoneRange {
     std::string first;
     std::string last;
-    std::uint64_t steps = 0;  // over its tombstones, by all scans
-    bool has_rows = false;    // between the two keys; there may be any number
+    std::uint64_t steps = 0;  // how often scans have stepped over a tombstone in it
+    bool has_rows = false;    // live rows may lie between the two keys, in any number
 
     void add(const TombstoneRange& other);
 };
 
-// Any thread. It has a thread of its own while there is work.
+// Compacts the ranges whose tombstones slow scans down. Thread-safe. It has a thread of its own
+// while there is work.
 class TombstoneSweeper {
   public:
     // Adds what it needs to the options with which the store will be opened.
@@ -47,7 +48,10 @@ class TombstoneSweeper {
     void note_scan(TombstoneRange range);
 
   private:
+    // Makes a compaction split its output files at the ends of the range.
     class Borders;
+    // A recently erased key of one metadata table (the keys with the same first byte). Once the
+    // deletes in that table pause, look_around() measures the run of tombstones around it.
     struct Sample {
         std::string key;
         std::uint64_t erased = 0;  // deletes with this first key byte, at the last check
@@ -58,9 +62,10 @@ class TombstoneSweeper {
     std::vector<std::string> take_idle_samples();
     std::vector<TombstoneRange> take_due_ranges();
     void look_around(const std::string& key);
+    // Whether the range is small enough to compact, and the disk has the space for that.
     [[nodiscard]] bool can_afford(const TombstoneRange& range) const;
     void compact(const TombstoneRange& range);
-    // False: no work is left, or the store closes.
+    // Sleeps between two rounds. Returns false if no work is left, or the store closes.
     bool rest(std::chrono::microseconds worked);
 
     const std::shared_ptr<Borders> borders_;
@@ -81,7 +86,8 @@ class TombstoneSweeper {
 // Moves one iterator forward, and tells the sweeper of the tombstones on its way.
 class TombstoneMeter {
   public:
-    // `end`: the bound of the iterator; empty: none. Both outlive it.
+    // `end` is the upper bound of the iterator, or empty if it has none. `sweeper` and `end` must
+    // outlive the meter.
     TombstoneMeter(TombstoneSweeper* sweeper, std::string_view end);
     TombstoneMeter(const TombstoneMeter&) = delete;
     TombstoneMeter& operator=(const TombstoneMeter&) = delete;
@@ -95,9 +101,9 @@ class TombstoneMeter {
 
     TombstoneSweeper* sweeper_;
     std::string_view end_;
-    std::string from_;  // of next(); kept for its memory
+    std::string from_;  // the key at which next() began; a member to reuse its memory
     std::uint64_t moves_ = 0;
-    TombstoneRange scattered_;  // all but the long runs
+    TombstoneRange scattered_;  // covers the tombstones passed, except long consecutive runs
 };
 
 }  // namespace hamster::kv

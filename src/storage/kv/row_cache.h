@@ -23,7 +23,8 @@ class RowCache {
   public:
     using Value = std::optional<std::string>;  // nullopt: the row is absent
 
-    // What is kept of a row: its value, or in its place a note (row_notes.h).
+    // What is cached of a row: its value, or in its place a note, which is a few bytes that a
+    // reader has derived from the value (row_notes.h).
     enum class Kept : std::uint8_t { kValue, kNote };
 
     struct Key {
@@ -48,7 +49,8 @@ class RowCache {
 
     // The write with this number will change the row whose key has this hash.
     void forget(std::uint64_t hash, std::uint64_t write);
-    // The same of all rows whose keys begin with this byte. An empty key counts as byte 0.
+    // The write with this number may change all rows whose keys begin with this byte, which form
+    // one table. An empty key counts as byte 0.
     void forget_table(std::uint8_t first_byte, std::uint64_t write);
 
   private:
@@ -58,11 +60,12 @@ class RowCache {
 
     struct Row {
         std::string bytes;        // the key, then the value: one miss of the processor's cache
-        std::uint64_t since = 0;  // state
+        std::uint64_t since = 0;  // the state since which it is cached
         std::uint32_t key_size = 0;
         bool is_present = false;
         Kept kept = Kept::kValue;
     };
+    // The rows that share one lock, chosen by the hash of the key.
     struct alignas(64) Part {
         std::mutex mutex;
         boost::unordered_flat_map<std::uint64_t, Row> rows;  // by the hash of the key
@@ -77,8 +80,10 @@ class RowCache {
 
     const std::uint64_t part_bytes_;
     std::array<Part, kParts> parts_;
-    std::array<std::atomic<std::uint64_t>, 256> table_forgotten_{};  // by this write
-    std::array<std::atomic<std::uint64_t>, kLarge> large_{};         // hashes
+    // For each first key byte, the last write that called forget_table().
+    std::array<std::atomic<std::uint64_t>, 256> table_forgotten_{};
+    // hashes of the keys with large values
+    std::array<std::atomic<std::uint64_t>, kLarge> large_{};
 };
 
 // What forget_table() calls the table of this key.

@@ -45,7 +45,8 @@ class Iterator {
     [[nodiscard]] virtual Result<void> status() const = 0;
 };
 
-// A point in time. Any thread. Must be destroyed before its store.
+// A consistent read view of the store at one moment. Thread-safe. It must be destroyed before its
+// store.
 class Snapshot {
   public:
     virtual ~Snapshot() = default;
@@ -72,7 +73,8 @@ class Snapshot {
 
 struct TableSet;  // tables.h
 
-// One writer at a time (the control loop); reads and snapshots from any thread.
+// Has one writer at a time, which is the control loop, the node's event loop for Raft and
+// background work. Any thread may read and take snapshots.
 class Store {
   public:
     virtual ~Store() = default;
@@ -90,9 +92,9 @@ class Store {
     // Resizes the block cache.
     virtual void resize_cache(std::uint64_t /*bytes*/) {}
     virtual std::shared_ptr<const Snapshot> snapshot() const = 0;
-    // Everything written before the call is durable when it returns. kNoSpace, kIo.
+    // Everything written before the call is durable when it returns. Fails with kNoSpace or kIo.
     virtual runtime::Task<Result<void>> flush() = 0;
-    // Reads everything on the disk. kCorrupt, kIo: a part of it is damaged.
+    // Reads everything on the disk. Fails with kCorrupt or kIo if a part of it is damaged.
     virtual runtime::Task<Result<void>> verify() = 0;
     // Returns the files that hold all flushed data. They are not deleted while the result lives,
     // which must be destroyed before the store. It blocks, and any thread may call it.
@@ -102,15 +104,16 @@ class Store {
     // Bytes on disk, and bytes not flushed yet. Estimates.
     [[nodiscard]] virtual std::uint64_t disk_bytes() const = 0;
     [[nodiscard]] virtual std::uint64_t unflushed_bytes() const = 0;
-    // A read, or work in the background, has met files that are damaged or missing: some rows are
-    // lost, until the store is replaced. Any thread.
+    // Whether a read, or work in the background, has met files that are damaged or missing. Some
+    // rows are then lost, until the store is replaced. Thread-safe.
     [[nodiscard]] virtual bool is_damaged() const = 0;
 };
 
-// RocksDB holds writes back while its flushes or compactions are too far behind.
+// Counts the writes that RocksDB has held back because its flushes or compactions were too far
+// behind.
 struct Stalls {
     std::atomic<std::uint64_t> writes{0};
-    std::atomic<std::uint64_t> us{0};  // for which they were held
+    std::atomic<std::uint64_t> us{0};  // the total time for which they were held, in microseconds
 };
 
 class ScanFaults;  // scan_faults.h
@@ -134,8 +137,8 @@ struct Options {
     ScanFaults* scan_faults = nullptr;
 };
 
-// Opens `dir` (relative to the data directory), creating it if absent. kCorrupt when the files are
-// damaged. Picks RocksDB when the disk has real paths, the in-memory store otherwise.
+// Opens `dir` (relative to the data directory), creating it if absent. Fails with kCorrupt if the
+// files are damaged. Picks RocksDB when the disk has real paths, the in-memory store otherwise.
 runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* world, std::string dir,
                                                    Options options);
 

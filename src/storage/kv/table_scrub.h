@@ -20,25 +20,28 @@ namespace hamster::kv {
 
 struct ScrubPace {
     std::chrono::microseconds first_after = std::chrono::seconds(30);
-    std::chrono::microseconds longest_pass = std::chrono::hours(1);  // of its pauses together
-    std::chrono::microseconds rest = std::chrono::hours(12);
+    // The throttling of one pass adds up to at most this long.
+    std::chrono::microseconds longest_pass = std::chrono::hours(1);
+    std::chrono::microseconds rest = std::chrono::hours(12);           // between two passes
     std::chrono::microseconds retry_after = std::chrono::minutes(10);  // if a table did not open
     std::uint64_t least_bytes_per_s = 512 << 10;
 };
 
 class TableScrub {
   public:
-    // `db` outlives it. Its own thread calls `on_damage`, and then ends.
+    // `db` must outlive the scrub. When it finds damage, its own thread calls `on_damage`, and then
+    // ends.
     TableScrub(rocksdb::DB* db, ScrubPace pace, std::function<void()> on_damage);
-    // Breaks off, also within a table.
+    // Stops the scrub, even in the middle of a table.
     ~TableScrub();
 
   private:
     void run();
     rocksdb::Status pass();
+    // Whether the table file with this number still belongs to the store.
     [[nodiscard]] bool is_live(std::uint64_t table) const;
     void drop_cached_pages(const std::string& path) const;
-    // False: the store closes.
+    // Sleeps. Returns false if the store closes.
     bool pause(std::chrono::microseconds duration);
 
     rocksdb::DB* const db_;

@@ -22,14 +22,15 @@ struct TableFile {
 };
 
 struct TableSet {
-    std::string manifest;
-    std::vector<TableFile> tables;    // by number
-    std::shared_ptr<const void> pin;  // of Store::pin_tables()
+    std::string manifest;             // the content of the manifest file
+    std::vector<TableFile> tables;    // sorted by number
+    std::shared_ptr<const void> pin;  // keeps the files from being deleted (Store::pin_tables())
 };
 
-// In the directory of a store.
+// Returns the name that this table file has in the directory of a store.
 std::string table_name(std::uint64_t number);
-// Makes a store of `dir`, which has the tables of this manifest, synced and under those names.
+// Turns `dir` into a store by writing the manifest there. `dir` must already hold the manifest's
+// tables, synced and named by table_name().
 runtime::Task<Result<void>> write_manifest(runtime::Disk* disk, std::string dir,
                                            std::string manifest);
 
@@ -47,7 +48,8 @@ struct PlacedTables {
 class KeyChanges {
   public:
     virtual ~KeyChanges() = default;
-    // Reads so many more keys, and visits those that may have changed. True: it is at the end.
+    // Reads up to `keys` more keys, and visits those that may have changed. Returns true if no key
+    // is left.
     virtual Result<bool> read(std::uint64_t keys,
                               const std::function<Result<void>(std::string_view)>& visit) = 0;
 };
