@@ -15,8 +15,8 @@ namespace hamster::wal {
 
 struct WalkedFile {
     std::shared_ptr<LogFile> file;
-    std::uint64_t end = 0;  // where its next group would go
-    bool has_trailer = false;
+    std::uint64_t end = 0;     // where its next group (the records of one durable write) would go
+    bool has_trailer = false;  // it ends with the block that says that the next file exists
 };
 
 // `file_numbers` are the numbers of the files, ascending. `file_bytes` is the size of files whose

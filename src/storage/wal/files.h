@@ -20,9 +20,9 @@ namespace hamster::wal {
 
 struct LogFile {
     std::uint64_t file_number = 0;
-    std::uint64_t seed = 0;
+    std::uint64_t seed = 0;   // of all checksums in the file (FileHeader::seed())
     std::uint64_t size = 0;   // as far as it can be used
-    bool has_groups = false;  // at least one group is durable in it
+    bool has_groups = false;  // at least one group (the records of one write) is durable in it
     std::unique_ptr<runtime::File> file;
     std::string_view flaw{};  // a literal that says what is wrong at `size`; empty: nothing
 };
@@ -30,8 +30,8 @@ struct LogFile {
 std::string file_name(std::uint64_t file_number);  // without the directory
 std::optional<std::uint64_t> file_number_of(std::string_view name);
 
-// Durably writes (`is_left`) or erases the trailer at `offset`, after the file's groups. It says
-// that the log continues in the next file.
+// The trailer is the block at `offset`, after the file's groups, which says that the log continues
+// in the next file. This durably writes it if `is_left` is true, and erases it otherwise.
 runtime::Task<Result<void>> set_trailer(const LogFile* file, std::uint64_t offset, bool is_left);
 
 // Durably writes the sync mark, which says that the groups up to `number`, ending at `end`, are

@@ -33,7 +33,8 @@ struct FileHeader {
 
 // `block` is exactly base::kBlock long.
 void encode_file_header(const FileHeader& header, base::MutableBytes block);
-// kCorrupt when it does not verify, kUnsupported when it does but its version is not ours.
+// Fails with kCorrupt if the block does not verify, and with kUnsupported if it has another
+// version.
 Result<FileHeader> decode_file_header(base::Bytes block);
 
 // The trailer is the block after the last group of a finished file. It says that the next file
@@ -48,6 +49,7 @@ void encode_sync_mark(std::uint64_t seed, std::uint64_t offset, std::uint64_t nu
 // Returns the group number, or 0 if there is no sync mark.
 std::uint64_t parse_sync_mark(base::Bytes bytes, std::uint64_t seed, std::uint64_t offset);
 
+// kDropFrom and kReset are called markers. `seq` is the sequence number in the record's header.
 enum class RecordKind : std::uint32_t {
     kData = 1,
     kDropFrom = 2,  // records >= seq written before this one are forgotten
@@ -88,7 +90,7 @@ struct Record {
     base::Bytes payload;  // into the parsed bytes
 };
 
-// nullopt when no group header stands at the front of `bytes`, which begin at `offset`.
+// `bytes` begin at `offset` of the file. Returns nullopt if they do not begin with a group header.
 std::optional<GroupHeader> parse_group_header(base::Bytes bytes, std::uint64_t seed,
                                               std::uint64_t offset);
 // Whether a block that does not verify looks like the first one of this group. Only for messages.

@@ -25,7 +25,7 @@
 
 namespace hamster::wal {
 
-// Where a run of contiguous records stands. `length` is in whole blocks.
+// The position of one group in the log's files. `length` is a multiple of the block size.
 struct GroupRef {
     std::uint64_t first_seq = 0;
     std::uint64_t file_number = 0;
@@ -34,7 +34,8 @@ struct GroupRef {
 };
 
 // The live part of the log: which records exist and where. Kept up to date by recovery and by the
-// writer alike, so both follow the same rules. Sorted by first_seq, and so by place.
+// writer alike, so both follow the same rules. The groups are sorted by first_seq, which is also
+// their order in the files.
 class Index {
   public:
     [[nodiscard]] std::uint64_t first() const { return first_; }
@@ -62,19 +63,22 @@ class Replay {
     // `stretches`.
     explicit Replay(std::vector<Index>* stretches) : stretches_(stretches) {}
 
-    // Groups may be missing here.
+    // Records that groups may be missing at the current position.
     void note_doubt(std::string why);
-    // Groups are missing here. Fails with kCorrupt, unless it is salvaging.
+    // Records that groups are missing at the current position. Fails with kCorrupt, unless it is
+    // salvaging.
     Result<void> note_damage(std::string why);
-    // A part of the next group stands here.
+    // Records that a torn part of the next group lies at `where`, a file name and an offset.
     void note_torn(std::string where) { torn_ = std::move(where); }
     [[nodiscard]] const std::string& torn() const { return torn_; }
     void note_sync_mark(std::uint64_t number) { sync_mark_ = std::max(sync_mark_, number); }
     [[nodiscard]] std::uint64_t sync_mark() const { return sync_mark_; }
-    // After the last file. kCorrupt: acknowledged groups may be missing at the end.
+    // Call it after the last file. Fails with kCorrupt if acknowledged groups may be missing at the
+    // end.
     [[nodiscard]] Result<void> check_end() const;
 
-    // Takes the next group in log order. kCorrupt when groups or records are missing before it.
+    // Takes the next group in log order. Fails with kCorrupt if groups or records are missing
+    // before it.
     Result<void> take(const GroupHeader& group, const Record& first, const GroupRef& where);
     [[nodiscard]] bool empty() const { return last_number_ == 0; }
     [[nodiscard]] std::uint64_t next_number() const { return last_number_ + 1; }
@@ -82,8 +86,8 @@ class Replay {
 
   private:
     std::vector<Index>* stretches_ = nullptr;
-    std::string doubt_;  // the first one since the last group
-    std::string torn_;   // since the last group
+    std::string doubt_;  // the first reason since the last group why groups may be missing
+    std::string torn_;   // what note_torn() has recorded since the last group
     std::uint64_t sync_mark_ = 0;
     std::uint64_t last_number_ = 0;
     Index index_;
@@ -103,7 +107,8 @@ class FileScan {
     };
     [[nodiscard]] bool done() const { return offset_ >= size_; }
     [[nodiscard]] Range want() const;
-    // Before feed(), which gets zeros for this block.
+    // Records that the block at `offset` cannot be read. Call it before feed(), and pass zeros for
+    // the block there.
     void note_unreadable(std::uint64_t offset) { unreadable_.insert(offset); }
     [[nodiscard]] const std::set<std::uint64_t>& unreadable() const { return unreadable_; }
     Result<void> feed(base::Bytes bytes);
@@ -126,9 +131,10 @@ class FileScan {
     std::uint64_t size_;  // in whole blocks
     Replay* replay_;
     std::uint64_t offset_ = base::kBlock;
-    std::uint64_t need_ = 0;              // length of a group that outgrew the window
-    std::optional<std::uint64_t> hole_;   // the first block where no group verified
-    std::uint64_t last_header_ends_ = 0;  // where its group would, whole or not
+    std::uint64_t need_ = 0;             // length of a group that outgrew the window
+    std::optional<std::uint64_t> hole_;  // the first block where no group verified
+    // where the group of the last valid header ends, even if torn
+    std::uint64_t last_header_ends_ = 0;
     std::uint64_t groups_ = 0;
     std::set<std::uint64_t> unreadable_;
     bool has_trailer_ = false;

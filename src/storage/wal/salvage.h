@@ -11,10 +11,12 @@
 
 namespace hamster::wal {
 
+// Receives the sequence number and the payload of a record.
 using VisitRecord = std::function<Result<void>(std::uint64_t, base::Bytes)>;
 
 // Visits record `after` if it exists, and those that follow it, up to the next damage. Returns true
-// if none that follows it is missing. `file_bytes` is as in Options.
+// if none that follows it is missing. `file_bytes` is the configured size of a log file
+// (Options::file_bytes).
 runtime::Task<Result<bool>> salvage(runtime::Disk* disk, std::string dir, std::uint64_t file_bytes,
                                     std::uint64_t after, VisitRecord visit);
 

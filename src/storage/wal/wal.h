@@ -18,9 +18,10 @@
 namespace hamster::wal {
 
 struct Options {
-    // Each log file, pre-written. A multiple of base::kBlock; bounds the length of one record.
+    // The size of each log file, which is preallocated. It must be a multiple of base::kBlock, and
+    // bounds the length of one record.
     std::uint64_t file_bytes = 64ULL << 20;
-    std::uint64_t max_group_bytes = 1ULL << 20;  // one durable write at most
+    std::uint64_t max_group_bytes = 1ULL << 20;  // the most bytes of one group commit
     std::uint32_t spare_files = 1;               // recycled files kept for reuse
 };
 inline constexpr std::uint64_t kMaxRecordBytes = 8ULL << 20;
@@ -45,26 +46,28 @@ class Wal {
     [[nodiscard]] virtual std::uint64_t place_of(std::uint64_t seq) const = 0;
 
     // Appends one record and returns its number once it is durable. Calls that overlap share a
-    // sync; order of calls is order of numbers. After kIo every call fails: the log is poisoned.
-    // kNoSpace leaves the log as it was.
-    // kTooLarge when it is longer than kMaxRecordBytes or than a file has room for.
+    // sync, and records are numbered in the order of the calls. After kIo every call fails.
+    // kNoSpace leaves the log as it was. Fails with kTooLarge if the record is longer than
+    // kMaxRecordBytes, or than a file has room for.
     virtual runtime::Task<Result<std::uint64_t>> append(std::string record) = 0;
-    // The same, but kConflict if the record would not get the number `seq`: for records that
-    // contain their own number. It can happen only after an append before this one failed.
+    // Like append(), but fails with kConflict if the record would not get the number `seq`, which
+    // can happen only after an earlier append has failed. It is for records that contain their own
+    // number.
     virtual runtime::Task<Result<void>> append_at(std::uint64_t seq, std::string record) = 0;
-    // The same for several, numbered from `seq` on. After an error a first part of them may be in
-    // the log: next() says how many.
+    // Like append_at() for several records, numbered from `seq` on. After an error the first of
+    // them may be in the log: next() says how many.
     virtual runtime::Task<Result<void>> append_all(std::uint64_t seq,
                                                    std::vector<std::string> records) = 0;
-    // Reads back [from, to) in order, verified. `visit` returning an error stops. kNotFound for
-    // numbers the log does not hold, or dropped while they were being read.
+    // Verifies the records [from, to), and visits them in order. An error from `visit` ends the
+    // read. Fails with kNotFound for records that the log does not hold, or that were dropped
+    // during the read.
     virtual runtime::Task<Result<void>> read(
         std::uint64_t from, std::uint64_t to,
         std::function<Result<void>(std::uint64_t, base::Bytes)> visit) = 0;
     // Records below `seq` are no longer needed: whole files are recycled.
     virtual runtime::Task<Result<void>> drop_before(std::uint64_t seq) = 0;
-    // Durably forgets records >= `seq` (Raft: a conflicting suffix). Takes its turn among the
-    // appends. kInvalid below first().
+    // Durably forgets records >= `seq` (Raft: a conflicting suffix). It is ordered with the
+    // appends. Fails with kInvalid if `seq` is below first().
     virtual runtime::Task<Result<void>> drop_from(std::uint64_t seq) = 0;
     // Empties the log and continues at `seq` (Raft: after a snapshot install).
     virtual runtime::Task<Result<void>> reset(std::uint64_t seq) = 0;

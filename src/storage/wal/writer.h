@@ -47,10 +47,12 @@ class Writer final : public Wal {
     runtime::Task<void> stop() override;
 
   private:
-    // One record on its way. Lives in the frame of the task that waits for it.
+    // A record that waits to be written. It lives in the frame of the task that waits for it.
     struct Pending {
         RecordKind kind = RecordKind::kData;
-        std::uint64_t wanted_seq = 0;  // data: 0 is "whatever comes"; markers: their argument
+        // For data, the number that the record must get, or 0 for any. For kDropFrom and kReset,
+        // their argument.
+        std::uint64_t wanted_seq = 0;
         std::string payload;
         Result<std::uint64_t> outcome = 0;
         runtime::Event done;
@@ -59,7 +61,8 @@ class Writer final : public Wal {
     struct Run {
         std::shared_ptr<LogFile> file;
         std::vector<GroupRef> groups;
-        std::vector<std::uint64_t> ends;  // per group: the first number that is not its any more
+        // for each group, the number after that of its last record
+        std::vector<std::uint64_t> ends;
         [[nodiscard]] std::uint64_t bytes() const;
     };
 
@@ -102,17 +105,17 @@ class Writer final : public Wal {
     std::deque<std::shared_ptr<LogFile>> log_;    // oldest first; the last is written to
     std::deque<std::shared_ptr<LogFile>> ready_;  // prepared for later
     std::uint64_t offset_ = 0;                    // in log_.back(): of the next group
-    std::uint64_t next_number_ = 1;
-    std::uint64_t sync_mark_ = 0;   // the last group that a sync mark covers
-    runtime::Time sync_mark_at_{};  // the earliest time for the next sync mark
-    bool has_written_ = false;      // a group, since the start
+    std::uint64_t next_number_ = 1;               // of the next group
+    std::uint64_t sync_mark_ = 0;                 // the last group that a sync mark covers
+    runtime::Time sync_mark_at_{};                // the earliest time for the next sync mark
+    bool has_written_ = false;                    // whether a group was written since the start
     std::deque<Pending*> queue_;
     std::uint64_t queued_bytes_ = 0;
     std::vector<Pending*> group_;
     std::uint64_t group_seq_ = 0;  // of the first record in group_
     base::Buffer buffer_;
-    std::optional<Error> poisoned_;
-    bool preparing_ = false;
+    std::optional<Error> poisoned_;     // the error after which the log takes no more records
+    bool preparing_ = false;            // the next file is being created
     std::uint64_t refused_file_ = 0;    // a file that found no space when it was made ahead
     std::uint64_t abandoned_file_ = 0;  // the newest file that is known to be damaged
     runtime::Stop stop_;
