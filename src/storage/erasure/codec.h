@@ -1,5 +1,6 @@
-// Systematic Reed-Solomon over GF(2^8): k data slices and m parity slices of one stripe, of which
-// any k give back all the others. k = 1 means copies: every slice equals the data.
+// Systematic Reed-Solomon over GF(2^8). It works on one stripe, the part of an object that is
+// encoded at one time: k data slices and m parity slices, of which any k give back all the others.
+// A slot is the position of a slice in its stripe. k = 1 means copies: every slice equals the data.
 // The code is described in docs/formats/erasure.md; it never changes, because slices are stored.
 //
 // Codec and Plan are immutable: any thread, also several at once. They compute at memory speed and
@@ -27,7 +28,7 @@ struct Profile {
     [[nodiscard]] std::uint32_t width() const { return k + m; }
 };
 
-// 1 <= k, k + m <= kMaxSlots. Profiles that come from disk or wire are checked with it.
+// Whether 1 <= k and k + m <= kMaxSlots. Check every profile that comes from disk or wire with it.
 bool is_valid(Profile profile);
 
 // A set of slots.
@@ -109,9 +110,9 @@ class Codec {
     void encode(std::span<const std::byte* const> data, std::span<std::byte* const> parity,
                 std::size_t length) const;
 
-    // How to make the wanted slices, data or parity, when only the present ones are there. No slot
-    // can be both. Data slices are preferred as sources, then low slots.
-    // kUnavailable: fewer than k are present.
+    // Plans how to compute the wanted slices, data or parity, from the present ones. No slot can be
+    // both. Data slices are preferred as sources, then low slots. Fails with kUnavailable if fewer
+    // than k are present.
     [[nodiscard]] Result<Plan> plan(Slots present, Slots wanted) const;
 
   private:

@@ -10,7 +10,8 @@
 
 namespace hamster::erasure {
 
-// A kernel takes at most so many inputs and outputs.
+// The most inputs, and the most outputs, that a kernel takes. It also bounds k + m, the number of
+// shard positions (slots) of an erasure code.
 inline constexpr size_t kMaxSlots = 32;
 
 // Multiplication by one element, in the forms that the kernels want.

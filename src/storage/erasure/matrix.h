@@ -29,10 +29,10 @@ class Matrix {
     }
     bool operator==(const Matrix&) const = default;
 
-    // These rows, in this order.
+    // Returns the matrix that consists of these rows, in this order.
     [[nodiscard]] Matrix select(std::span<const std::uint32_t> rows) const;
     [[nodiscard]] Matrix times(const Matrix& right) const;
-    // Of a square matrix that has an inverse; that it has one is asserted.
+    // Returns the inverse. Asserts that the matrix is square and has one.
     [[nodiscard]] Matrix inverse() const;
 
   private:

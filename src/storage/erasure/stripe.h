@@ -19,7 +19,7 @@
 namespace hamster::erasure {
 
 struct Geometry {
-    Profile profile;
+    Profile profile;                // the k+m of the erasure code
     std::uint32_t slice_bytes = 0;  // of every slice but those of the last stripe
     bool operator==(const Geometry&) const = default;
     // Bytes of the body in a full stripe.
@@ -28,8 +28,9 @@ struct Geometry {
     }
 };
 
-// A valid profile, slices that are not empty, and stripes that can be numbered with 32 bits. What
-// comes from disk or wire is checked with it; the functions below assert it.
+// Whether the profile is valid, the slices are not empty, and the stripes of a body of `size` bytes
+// can be numbered with 32 bits. Check what comes from disk or wire with it; the functions below
+// assert it.
 bool is_valid(std::uint64_t size, Geometry geometry);
 
 // Bytes of a body, without padding.
@@ -53,9 +54,9 @@ std::uint32_t stripes(std::uint64_t size, Geometry geometry);
 std::uint64_t body_length(std::uint64_t size, Geometry geometry, std::uint32_t stripe);
 // Bytes of each slice of a stripe, padding included; at least 1.
 std::uint32_t slice_length(std::uint64_t size, Geometry geometry, std::uint32_t stripe);
-// Bytes of all slices of one slot: what a node stores of the blob.
+// Bytes of all slices of one slot, which is the size of one shard.
 std::uint64_t shard_bytes(std::uint64_t size, Geometry geometry);
-// offset < size.
+// Returns where the byte at `offset` of the body lies. `offset` must be below `size`.
 Place locate(std::uint64_t size, Geometry geometry, std::uint64_t offset);
 // The part of the body in a data slice (slot < k). Shorter than the slice by the padding; may be
 // empty, at an offset of at most `size`.
@@ -63,7 +64,7 @@ BodyRange body_range(std::uint64_t size, Geometry geometry, std::uint32_t stripe
                      std::uint32_t slot);
 
 // Gathers the bytes of one stripe after another straight into slices, so that a full stripe is
-// never copied. The last one is moved apart in place.
+// never copied. The bytes of a shorter last stripe are spread over its k slices in place.
 class StripeBuilder {
   public:
     // `geometry` must be valid.
@@ -71,7 +72,7 @@ class StripeBuilder {
 
     // Where the next bytes go: the rest of a slice. Empty when the stripe is full.
     [[nodiscard]] base::MutableBytes spare();
-    // n bytes, at most spare(), were written there.
+    // Reports that n bytes were written to the start of spare().
     void filled(std::size_t n);
     // Bytes gathered since the last take().
     [[nodiscard]] std::uint64_t size() const { return size_; }
@@ -96,15 +97,16 @@ std::vector<base::Buffer> cut(base::Bytes data, std::uint32_t k);
 // Adds the m parity slices to the k data slices, which are not copied and must be equally long.
 // With k = 1 that copies the body m times, which a caller that only sends the slices can avoid.
 std::vector<base::Buffer> with_parity(const Codec& codec, std::vector<base::Buffer> data);
-// Both: the k+m slices of a stripe.
+// Returns the k+m slices of a stripe: cut(), followed by with_parity().
 std::vector<base::Buffer> encode_stripe(const Codec& codec, base::Bytes data);
 
 // Makes the slices of plan.wanted() from those of plan.sources(). `slices` has k+m entries by slot;
 // every entry at a source must be `length` bytes long (kCorrupt otherwise), the wanted ones are
 // replaced, the others are left alone.
 Result<void> rebuild(const Plan& plan, std::uint32_t length, std::vector<base::Buffer>* slices);
-// The same with a plan for this one time: an empty entry is a slice that is not there. Wanted
-// slices that are there stay. kUnavailable: fewer than k are there, and one is wanted that is not.
+// Like the above, but makes the plan itself, and takes an empty entry for a missing slice. Wanted
+// slices that are present stay as they are. Fails with kUnavailable if a wanted slice is missing
+// and fewer than k are present.
 Result<void> rebuild(const Codec& codec, Slots wanted, std::uint32_t length,
                      std::vector<base::Buffer>* slices);
 
