@@ -10,7 +10,7 @@
 namespace hamster::kv {
 
 inline constexpr int kMaxWriteBuffers = 3;  // full memtables, at which a write waits for a flush
-// from this many table files in level 0 on, RocksDB slows writes
+// From this many table files in level 0 on, RocksDB slows writes.
 inline constexpr int kSlowingTables = 20;
 
 // Returns the options for a store. `env` must outlive whatever is opened with them.

@@ -82,7 +82,7 @@ class RowCache {
     std::array<Part, kParts> parts_;
     // For each first key byte, the last write that called forget_table().
     std::array<std::atomic<std::uint64_t>, 256> table_forgotten_{};
-    // hashes of the keys with large values
+    // Hashes of the keys with large values.
     std::array<std::atomic<std::uint64_t>, kLarge> large_{};
 };
 
