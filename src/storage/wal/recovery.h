@@ -133,7 +133,7 @@ class FileScan {
     std::uint64_t offset_ = base::kBlock;
     std::uint64_t need_ = 0;             // length of a group that outgrew the window
     std::optional<std::uint64_t> hole_;  // the first block where no group verified
-    // where the group of the last valid header ends, even if torn
+    // Where the group of the last valid header ends, even if torn.
     std::uint64_t last_header_ends_ = 0;
     std::uint64_t groups_ = 0;
     std::set<std::uint64_t> unreadable_;

@@ -54,7 +54,7 @@ class Wal {
     // can happen only after an earlier append has failed. It is for records that contain their own
     // number.
     virtual runtime::Task<Result<void>> append_at(std::uint64_t seq, std::string record) = 0;
-    // Like append_at() for several records, numbered from `seq` on. After an error the first of
+    // Like append_at() for several records, numbered from `seq` on. After an error a prefix of
     // them may be in the log: next() says how many.
     virtual runtime::Task<Result<void>> append_all(std::uint64_t seq,
                                                    std::vector<std::string> records) = 0;

@@ -61,7 +61,7 @@ class Writer final : public Wal {
     struct Run {
         std::shared_ptr<LogFile> file;
         std::vector<GroupRef> groups;
-        // for each group, the number after that of its last record
+        // For each group, the number after that of its last record.
         std::vector<std::uint64_t> ends;
         [[nodiscard]] std::uint64_t bytes() const;
     };
