@@ -20,7 +20,7 @@ struct RequestSender {
     const RequestHead& head;
     const Identity& identity;
     std::string_view request_id;
-    std::string_view via;  // the API
+    std::string_view via;  // the API that the request came through, as Context::via() names it
 };
 
 // Serializes `details` as a JSON object in UTF-8 of at most `most` bytes; empty if it has no
@@ -32,10 +32,12 @@ std::string details_text(const boost::json::object& details,
 // Returns the caller of an unauthenticated request. It names no user.
 proto::Caller unauthenticated_caller(const RequestHead& head, std::string_view request_id,
                                      const Settings& settings);
-// `details` must hold no secret. The person behind a role is added to them.
+// Returns the caller of an authenticated request. `details` must hold no secret. If the caller acts
+// in a role, the user who assumed that role is added to them.
 proto::Caller caller_of(std::string_view operation, const RequestSender& by,
                         const Settings& settings, const boost::json::object& details = {});
-// A plain write of an object has no details, unless `more` has some.
+// Returns the caller of an S3 request. Its details are `more`, the source of a copy, the document
+// that changes a bucket, and whether the request was presigned.
 proto::Caller caller_of(const Context& context, const VerifiedRequest& request,
                         const boost::json::object& more = {});
 

@@ -26,6 +26,7 @@ struct AuditTarget {
     std::string_view bucket = {};
     std::string_view key = {};
     std::optional<base::VersionId> version = {};
+    // What the request names besides a bucket or an object, such as an IAM user.
     std::string_view subject = {};
 };
 
@@ -33,15 +34,16 @@ struct AuditTarget {
 // the sender is not authenticated.
 void note_refusal(const Context& context, const proto::Caller& caller, std::string_view error_code,
                   const AuditTarget& about = {});
-// `about`: null for what the request itself names.
+// If `about` is null, the target is what the request itself names.
 void note_refusal(const Context& context, const VerifiedRequest& request, const S3Error& error,
                   const AuditTarget* about = nullptr);
-// For a signature that was not accepted. The access key that it claims is recorded only if it
-// exists, and never as the user: anything else may be a secret in the wrong field.
+// Records a signature that was not accepted. `stranger` is the unauthenticated caller. The access
+// key that it claims is recorded only if it exists, and never as the user: anything else may be a
+// secret in the wrong field.
 void note_unverified(const Context& context, proto::Caller stranger, const S3Error& error,
                      const AuditTarget& about = {});
 
-// `error_code` is empty after a success.
+// Records an attempt to sign in. `error_code` is empty after a success.
 void note_sign_in(const Context& context, const proto::Caller& caller, std::string_view error_code);
 
 // Call these two after the request was authorized. They record only if the bucket has read auditing

@@ -33,8 +33,10 @@ class AccessCheck {
         const access::Policy* policy = nullptr;  // of the bucket, or the trust policy of the role
         const StoredAcls* acls = nullptr;
         bool is_owner = false;
+        // The cluster setting by which the key `/a` means `a` (s3/minio/first_slash.h).
         bool drops_first_slash = false;
     };
+    // `facts` supplies the values of the policies' condition keys.
     AccessCheck(const Rights* who, const access::RequestContext* facts, Rules rules)
         : who_(who), facts_(facts), rules_(rules) {}
 
@@ -45,9 +47,11 @@ class AccessCheck {
     // Explains the last decision in a sentence.
     [[nodiscard]] std::string reason() const { return access::explain(asked_, decision_); }
     [[nodiscard]] const access::Decision& decision() const { return decision_; }
+    // Returns the input of the last decision.
     [[nodiscard]] const access::EvaluationRequest& asked() const { return asked_; }
 
   private:
+    // Evaluates the policies, and sets `asked_` and `decision_`.
     void ask(std::string_view permission, std::string_view resource);
 
     const Rights* who_;

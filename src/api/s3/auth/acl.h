@@ -16,10 +16,12 @@ namespace hamster::s3 {
 proto::Acl::Permission needed_in_bucket_acl(std::string_view permission);
 proto::Acl::Permission needed_in_object_acl(std::string_view permission);
 
-// With `ignores_public`, grants to AllUsers and AuthenticatedUsers do not count.
+// Whether `acl` gives `who` the permission `needed`. With `ignores_public`, grants to AllUsers and
+// AuthenticatedUsers do not count.
 bool grants(const proto::Acl& acl, const Identity& who, proto::Acl::Permission needed,
             bool ignores_public);
 
+// Whether the ACL has a grant to a group, rather than only to single users.
 bool is_public(const proto::Acl& acl);
 
 }  // namespace hamster::s3

@@ -21,19 +21,20 @@ struct ParsedSignature {
     std::vector<std::string_view> signed_headers;  // sorted, unique, lower case
     std::string_view signature;                    // 64 hex digits
     std::string amz_date;               // presigned and forms: X-Amz-Date; else filled later
-    std::uint64_t signed_ms = 0;        // the same as a time; filled by checked_claim_v4()
+    std::uint64_t signed_ms = 0;        // `amz_date` as Unix time; filled by checked_claim_v4()
     std::uint64_t expires_seconds = 0;  // presigned only
     bool presigned = false;
 };
 
-// yyyymmddThhmmssZ: URLs and forms sign their date as it stands, so it has this one form.
+// Whether `text` has the form yyyymmddThhmmssZ, the only one allowed in presigned URLs and forms.
 bool is_amz_date(std::string_view text);
 
 // Parses access-key/yyyymmdd/region/service/aws4_request. Returns false if it is malformed; the
 // caller chooses the error code.
 bool parse_credential(std::string_view text, ParsedSignature& claim);
 
-// InvalidRequest for other algorithms, AuthorizationHeaderMalformed for a broken V4.
+// Parses the Authorization header. Fails with InvalidRequest for another algorithm, and with
+// AuthorizationHeaderMalformed for a malformed Version 4 signature.
 S3Result<ParsedSignature> parse_authorization(std::string_view value);
 // Fails with AuthorizationQueryParametersError.
 S3Result<ParsedSignature> parse_presigned(const RequestHead& head);
@@ -42,11 +43,11 @@ S3Result<ParsedSignature> parse_presigned(const RequestHead& head);
 bool is_presigned(const RequestHead& head);
 // True for the parameters of the signature itself.
 bool is_signature_param(std::string_view name);
-// True for x-amz- and anything behind it, in any case.
+// Whether the name begins with x-amz-, ignoring case.
 bool is_amz_param(std::string_view name);
 
-inline constexpr std::size_t kMaxAccessKeyBytes = 128;  // IAM
+inline constexpr std::size_t kMaxAccessKeyBytes = 128;  // IAM's limit
 inline constexpr std::size_t kMaxRegionBytes = 256;     // the cache of signing keys keeps regions
-inline constexpr std::uint64_t kMaxPresignSeconds = 604'800;  // 7 days: S3
+inline constexpr std::uint64_t kMaxPresignSeconds = 604'800;  // 7 days, S3's limit
 
 }  // namespace hamster::s3

@@ -26,6 +26,7 @@
 
 namespace hamster::s3 {
 
+// The secret of an access key, and the user or role behind it.
 struct Credential {
     std::string secret;
     Identity identity;
@@ -37,7 +38,7 @@ struct Credential {
 class CredentialSource {
   public:
     virtual ~CredentialSource() = default;
-    // nullopt: no such key, or its user is disabled.
+    // Returns nullopt if there is no such key, or its user is disabled.
     virtual runtime::Task<Result<std::optional<Credential>>> find(std::string access_key_id) = 0;
     // Called when a request to `service` has been authenticated as `who`. The request awaits the
     // returned task, if there is one.
@@ -56,7 +57,7 @@ struct Authenticated {
 // while the browser holds it.
 struct SessionClaim {
     std::string access_key_id;
-    std::string mark;  // a hash of the secret at sign-in
+    std::string mark;  // a hash of the secret; it also changes when the key or its user is disabled
 };
 
 // The current state of a session's access key. Immutable. Only the authenticator creates it.
@@ -84,15 +85,17 @@ class Authenticator {
     runtime::Task<S3Result<std::unique_ptr<Authenticated>>> verify(RequestHead* head,
                                                                    Address* address,
                                                                    std::string_view request_id);
-    // A form upload: signature and policy over `fields`; the file has not been read. The head must
-    // have no other authentication. The fields appear as headers, so PutObject's code reads them.
+    // Verifies a browser's form upload: the signature and the POST policy in `fields`. The file has
+    // not been read yet. The head must have no other authentication. In the result the fields
+    // appear as headers, so PutObject's code reads them.
     runtime::Task<S3Result<Authenticated>> verify_form(RequestHead head, Address address,
                                                        FormFields fields, std::string file_name,
                                                        std::string request_id);
-    // A request to IAM or STS, whose whole body has been read.
+    // Verifies a *query*, a request to IAM or STS, whose whole body has been read.
     runtime::Task<S3Result<VerifiedQuery>> verify_query(RequestHead head, std::string body,
                                                         std::string request_id);
-    // A signed request to the admin API, whose whole body has been read. The body is no form.
+    // Verifies a signed request to the admin API, whose whole body has been read. The body is not
+    // parsed as a form.
     runtime::Task<S3Result<VerifiedQuery>> verify_call(RequestHead head, std::string body,
                                                        std::string request_id);
     // Verifies the head of a request to MinIO's admin API: Version 4, in the Authorization header,
@@ -112,7 +115,8 @@ class Authenticator {
                                                         std::string secret, std::string token);
     // Fails with InvalidAccessKeyId if the key is gone, has expired or has another secret.
     runtime::Task<S3Result<VerifiedSession>> verify_session(SessionClaim claim);
-    // As verify() and verify_query(), for a request of a session. It needs no signature.
+    // These two build the verified S3 request or query for a request of a console session, which
+    // needs no signature.
     [[nodiscard]] S3Result<Authenticated> verify_in(const VerifiedSession& session,
                                                     RequestHead head, Address address,
                                                     std::string_view request_id) const;
@@ -130,12 +134,12 @@ class Authenticator {
     // Routes the request, and moves the contents of the first three arguments into `out`.
     static S3Result<> complete(RequestHead& head, Address& address, Proof& proof,
                                std::string_view request_id, Authenticated& out);
-    // These three fill `proof`. `query_body`: of a request to IAM or STS.
+    // These three fill `proof`. `query_body` is the body of a request to IAM or STS.
     static S3Result<> accept_anonymous(RequestHead& head, Proof& proof);
     runtime::Task<S3Result<>> prove_v4(RequestHead* head, Proof* proof,
                                        const std::string* query_body = nullptr);
     runtime::Task<S3Result<>> prove_v2(RequestHead* head, const Address* address, Proof* proof);
-    // `token`: x-amz-security-token; it outlives the task.
+    // Checks the signature of a form. `token` is x-amz-security-token, and must outlive the task.
     runtime::Task<S3Result<Identity>> prove_form(const FormClaim* claim, std::string policy,
                                                  std::optional<std::string_view> token);
 

@@ -1,7 +1,8 @@
 // The authorizer: every request to S3, IAM, STS and the admin API is allowed or denied here. A
 // caller may do what a policy or an ACL allows, and may use its own buckets, unless a policy denies
-// it. What cannot be evaluated is denied. The functions that take a view of the metadata also
-// confirm in it that the caller's key is still valid. Call them on the I/O loop of `context`.
+// it. What cannot be evaluated is denied. The functions that take a View (a read snapshot of the
+// metadata) also confirm in it that the caller's key is still valid. Call them on the I/O loop of
+// `context`.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +28,8 @@ S3Result<proto::Bucket> authorize(Context* context, const meta::View& view,
                                   const VerifiedRequest& request, const AuthzRequest& question);
 
 // Authorizes ListBuckets and CreateBucket, which concern no existing bucket. Returns whether the
-// caller may also see the buckets of others. `sent` is as in AuthzRequest.
+// caller may also see the buckets of others. `sent` holds the condition keys that only the
+// operation knows, or is null.
 S3Result<bool> authorize_service(Context* context, const meta::View& view,
                                  const VerifiedRequest& request, const SentFacts* sent = nullptr);
 
@@ -50,10 +52,12 @@ S3Result<> authorize_key(Context* context, const meta::View& view, const Verifie
 struct IamAuthzRequest {
     std::string permission;
     std::string resource;
+    // The condition keys that the request supplies, with their values.
     SentFacts facts = {};
-    const access::Policy* trust = nullptr;  // of the role that is to be assumed
-    bool is_own =
-        false;  // it needs no Allow; a Deny holds, and so do the limits of key and session
+    const access::Policy* trust = nullptr;  // the trust policy of the role that is to be assumed
+    // If set, the action needs no Allow. A Deny still holds, and so do the policies that restrict
+    // the caller's key and session.
+    bool is_own = false;
 };
 // `who` comes from confirm_key(), or from an OIDC provider's token. Fails with AccessDenied.
 S3Result<> authorize_query(Context* context, const VerifiedQuery& query, const Rights& who,
@@ -71,7 +75,7 @@ S3Result<> authorize_in_bucket(Context* context, const meta::View& view, const V
 // Returns all actions that authorize_admin() would allow for this request.
 std::vector<std::string> admin_actions_of(Context* context, const VerifiedQuery& query,
                                           const Rights& who, std::uint32_t level);
-// Why the policies of `who` do not count for admin actions. Empty: they do.
+// Returns why the policies of `who` do not count for admin actions, or an empty string if they do.
 std::string why_no_admin_actions(const Rights& who, std::uint32_t level);
 
 // The authenticator reads keys from this node's copy of the metadata, which may be stale. This
@@ -87,6 +91,7 @@ struct BucketRules {
     bool ignores_public_acls = false;
     // At a second site (a read-only replica), ACLs are replicated from the first site, and give
     // this site's own users nothing.
+    // The cluster setting by which the key `/a` means `a` (s3/minio/first_slash.h).
     bool ignores_acls = false;
     bool drops_first_slash = false;
     std::string_view refusal;  // not empty: nothing is allowed, for this reason
@@ -101,7 +106,7 @@ S3Result<BucketRules> rules_of(PolicyCache* cache, const meta::View& view,
 S3Result<proto::PublicAccess> public_access_of(const meta::View& view,
                                                const base::BucketId& bucket);
 
-// Zero (root) when the record names none.
+// Returns the bucket's owner, or zero (root) if the record names none.
 base::UserId owner_of(const proto::Bucket& bucket);
 
 }  // namespace hamster::s3

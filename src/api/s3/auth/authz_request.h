@@ -21,7 +21,8 @@ struct AuthzRequest {
     std::string_view bucket;
     std::string_view key = {};
     std::optional<base::VersionId> version = {};
-    // The condition keys that only the operation knows (FactFrom::kOperation). Null: none.
+    // The values of the condition keys that only the operation knows, for example from its body
+    // (FactFrom::kOperation). Null if there are none.
     const SentFacts* sent = nullptr;
     bool is_optional = false;  // the request goes on if this is denied: nothing is logged
     // Set when the operation does not know `sent` yet. Only callers who can have no permission in

@@ -23,7 +23,7 @@ std::uint32_t level_of_built_in(std::string_view arn);
 // Returns the built-in policy that MinIO's clients mean by this name, or null.
 const proto::Entity* built_in_for_minio(std::string_view name);
 
-// A managed policy, built in or stored.
+// Returns the managed policy with this ARN, built in or stored; nullopt if there is none.
 Result<std::optional<proto::Entity>> policy_by_arn(const meta::View& view, std::string_view arn);
 // Returns the document of the policy's default version; empty if it has none.
 std::string_view document_of(const proto::Entity& policy);

@@ -22,8 +22,8 @@ struct PolicySimulation {
     // A policy to use instead of the bucket's. An empty string means no policy.
     std::optional<std::string> draft = {};
     bool is_anonymous = false;  // even if a user has this name
-    // For a caller who may not see them, leave out the user's policies, tags and state, or the
-    // object's tags.
+    // Set these if the person who runs the simulation may not see the user's policies, tags and
+    // state, or the object's tags. The simulation then leaves them out.
     bool hides_user = false;
     bool hides_tags = false;
 };
@@ -34,6 +34,7 @@ struct PolicySimulationResult {
     // The deciding statement of the bucket policy or draft, counted from 1; 0 if none of them
     // decides.
     std::uint32_t statement = 0;
+    // The line of that statement's first action in the document.
     std::uint32_t line = 0;
 };
 
@@ -42,8 +43,8 @@ struct PolicySimulationResult {
 Result<PolicySimulationResult> explain_access(const meta::View& view,
                                               const PolicySimulation& question,
                                               std::uint64_t now_ms);
-// As if the draft were the only policy of a user, and nothing else counted. The resource may be
-// empty.
+// Decides as if the draft were the only policy of a user, and nothing else counted. The resource
+// may be empty.
 Result<PolicySimulationResult> explain_draft_alone(const PolicySimulation& question,
                                                    std::uint64_t now_ms);
 

@@ -43,20 +43,20 @@ constexpr ConditionKeys operator|(ConditionKeys a, ConditionKeys b) {
 }
 
 enum class FactFrom : std::uint8_t {
-    // The head of the request. In a form, the fields are the headers.
-    kParameter,   // as it is
-    kCount,       // a parameter; an empty one is none
-    kHeader,      // as it is
+    // These come from the head of the request. In a form, the fields count as headers.
+    kParameter,   // a query parameter, unchanged
+    kCount,       // a numeric query parameter; an empty one counts as absent
+    kHeader,      // a header, unchanged
     kEtag,        // a header, without quotes
-    kDate,        // a header
-    kDaysLeft,    // until the date in a header
-    kKeyId,       // the named key that a header means
-    kCopySource,  // bucket/key
+    kDate,        // the date in a header
+    kDaysLeft,    // the days until the date in a header
+    kKeyId,       // the SSE-KMS key that a header names
+    kCopySource,  // x-amz-copy-source, as bucket/key
     kTagHeader,
-    // Not the head.
-    kOperation,   // the operation has read it from its body or the source of a copy: Question::sent
-    kVersion,     // Question::version
-    kStoredTags,  // of that version, or of the newest one
+    // These do not come from the head.
+    kOperation,   // AuthzRequest::sent: read from the body, or from the source of a copy
+    kVersion,     // AuthzRequest::version
+    kStoredTags,  // the tags of that version, or of the newest one
     kCommits,     // whether an object exists when the operation has succeeded
 };
 
@@ -66,6 +66,7 @@ struct FactSource {
     FactFrom from;
     std::string_view name = {};  // of the header or parameter
 
+    // Whether this row supplies the value of the condition key `asked_key`.
     [[nodiscard]] bool gives(std::string_view asked_key) const;
     [[nodiscard]] bool is_in_head() const { return from < FactFrom::kOperation; }
 };

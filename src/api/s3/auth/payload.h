@@ -48,7 +48,7 @@ struct PayloadPlan {
     std::uint64_t max_bytes = UINT64_MAX;
 };
 
-// InvalidArgument when the value of x-amz-content-sha256 is none of S3's.
+// Parses x-amz-content-sha256. Fails with InvalidArgument for a value that S3 does not define.
 S3Result<PayloadMode> parse_payload_mode(std::string_view content_sha256);
 
 // Returns the mode, trailers and decoded length of a request whose head has been verified.

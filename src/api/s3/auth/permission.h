@@ -19,7 +19,7 @@ using MorePermissions = PermissionList(const RequestHead& head, const AuthzReque
 
 struct Permissions {
     std::string_view name;            // "s3:GetObject"
-    std::string_view of_version;      // replaces `name` if a version is named; "": it does not
+    std::string_view of_version;      // if not empty, replaces `name` when a version is named
     MorePermissions* more = nullptr;  // null: there are never any
 
     [[nodiscard]] constexpr Permissions and_also(MorePermissions* others) const {
@@ -34,7 +34,7 @@ MorePermissions more_for_new_object;  // to set its ACL, tags and locks
 MorePermissions more_for_new_bucket;  // to set its ACL, tags, ownership and Object Lock
 MorePermissions more_for_attributes;  // to read the object itself
 MorePermissions more_for_bypass;      // to bypass governance mode, if the request asks to
-MorePermissions more_for_delete;      // the same, but only if a version is named
+MorePermissions more_for_delete;      // to bypass governance mode, but only if a version is named
 
 // Returns a second permission that the request does not need, but whose explicit Deny rejects it;
 // empty if there is none. An object without a version id is also the version `null`, so the

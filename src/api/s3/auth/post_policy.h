@@ -18,9 +18,9 @@ struct PolicyLimits {
     std::uint64_t expires_ms = 0;
 };
 
-// `policy` is base64 as in the form. Checks the expiry, each condition, and that each field has
-// one (policy, signature, access key, file and x-ignore-* excepted). `bucket` is the one addressed.
-// InvalidPolicyDocument, AccessDenied.
+// Checks the expiry of `policy` (base64, as in the form), each of its conditions, and that each
+// field is covered by a condition (policy, signature, access key, file and x-ignore-* excepted).
+// `bucket` is the one that the request addresses. Fails with InvalidPolicyDocument or AccessDenied.
 S3Result<PolicyLimits> check_policy(std::string_view policy, const FormFields& fields,
                                     std::string_view bucket, std::uint64_t now_ms);
 

@@ -28,6 +28,8 @@ Result<std::string> unknown_principal(const meta::View& view, const access::Poli
 // Returns the name of a role. For a session from an OIDC token without a role, the provider acts as
 // the role, under a name that no role can have: oidc:HOST:PATH.
 std::string name_as_role(const proto::Entity& entity);
+// Whether the OIDC provider still has this *token rule*, which says what policies its tokens get
+// without a role.
 bool has_token_rule(const proto::Entity& provider, const proto::TokenRule& rule);
 // Returns the revocation count that the rule's sessions must have in KeySession.stop_mark to be
 // valid.

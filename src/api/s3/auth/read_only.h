@@ -9,7 +9,8 @@
 
 namespace hamster::s3 {
 
-// Fails with kSiteReadOnly. Reads no metadata for an operation that changes nothing.
+// Fails with kSiteReadOnly if the operation would change something that is read-only at this site.
+// Reads no metadata for an operation that changes nothing.
 S3Result<> check_writable(const meta::View& view, const Identity& who,
                           const AuthzRequest& question);
 

@@ -32,10 +32,11 @@ class RequestFacts final : public access::RequestContext {
         const Settings* settings;
         std::uint64_t now_ms;
         const SentFacts* given = nullptr;  // these take precedence over all other values
-        // These two are null unless the question is one of S3.
+        // These two are null unless an S3 operation is being authorized.
         const VerifiedRequest* request = nullptr;
         const AuthzRequest* question = nullptr;
-        const meta::View* view = nullptr;  // null: it is about no bucket
+        // a read snapshot of the metadata; null if no bucket is concerned
+        const meta::View* view = nullptr;
         base::BucketId bucket = {};
     };
     explicit RequestFacts(const About& about) : about_(about) {}
@@ -63,7 +64,7 @@ class RequestFacts final : public access::RequestContext {
 
     About about_;
     mutable std::optional<Error> failure_;
-    mutable std::map<std::string, Entry, std::less<>> known_;  // nodes stay where they are
+    mutable std::map<std::string, Entry, std::less<>> known_;  // the cache; its entries never move
 };
 
 using TagList = google::protobuf::RepeatedPtrField<proto::Pair>;

@@ -37,7 +37,7 @@ class PolicyList {
 };
 
 struct Rights {
-    // As in access::Caller.
+    // These describe the principal to the policy evaluator; access::Caller explains each.
     access::Caller::Kind kind = access::Caller::Kind::kAnonymous;
     std::string arn;
     std::string parent_arn;
@@ -45,14 +45,17 @@ struct Rights {
     std::string id;
     std::string canonical_id;
 
+    // The policies of the user or role; the session policies of a temporary key; and the policy of
+    // the long-term access key. The last two can only restrict the first.
     PolicyList of_identity;
     PolicyList of_session;
     PolicyList of_key;
-    bool has_all = false;          // root, and users that root has federated
+    bool has_all = false;          // needs no Allow: root, and users that root has federated
     bool has_own_buckets = false;  // may create buckets, and do everything with those
+    // The condition keys that describe the caller, such as aws:TokenIssueTime.
     SentFacts facts;
 
-    base::UserId person;  // the user behind it, also behind a role; zero: none is
+    base::UserId person;  // the user behind the key, also behind a role; zero if there is none
     // For a role: who assumed the first role of its chain, as a user name or PROVIDER:SUBJECT.
     std::string person_of_role;
     std::uint64_t created_ms = 0;  // of the key
@@ -61,14 +64,19 @@ struct Rights {
     // When its user or long-term key was last disabled or enabled; 0: never. Presigned URLs from
     // before that are invalid.
     std::uint64_t stopped_ms = 0;
-    bool may_have_ended_links = false;     // its secret is older than `stopped_ms`
-    std::uint64_t stop_mark = 0;           // changes with each disabling; see proto::KeySession
-    std::uint64_t lasting_created_ms = 0;  // of the long-term key: this one, or `parent_key`
+    // Whether presigned URLs that were made with this secret may have been invalidated: the secret
+    // is older than `stopped_ms`.
+    bool may_have_ended_links = false;
+    // Changes whenever the user or long-term key is disabled. A temporary key is valid only while
+    // it has the same value (KeySession.stop_mark).
+    std::uint64_t stop_mark = 0;
+    // When the long-term key was created: this key, or `parent_key`.
+    std::uint64_t lasting_created_ms = 0;
     bool is_temporary = false;
     // This is the second site, and the identity is replicated from the first. It can access only
     // what is replicated too.
     bool is_followed = false;
-    std::string parent_key;  // as in proto::KeySession
+    std::string parent_key;  // of a temporary key: the long-term key that it was derived from
     std::size_t chain = 0;   // temporary keys that lead to it, its own included
     // If not empty, the reason why it has no admin actions, whatever its policies say. Points to a
     // string literal.

@@ -27,8 +27,10 @@ struct WantedScope {
     std::optional<std::string_view> region;  // nullopt: any
 };
 
-// Both put the parameters that stand for headers among the headers of `head` (query_headers.h).
-// A Claim points into `head`. Version 4 also removes the unsigned headers that a CDN has added.
+// These two parse the signature and run the checks. Its fields are a *claim* until the signature
+// has been verified. Both put the parameters that stand for headers among the headers of `head`
+// (query_headers.h). A ParsedSignature points into `head`. Version 4 also removes the unsigned
+// headers that a CDN has added.
 S3Result<ParsedSignature> checked_claim_v4(RequestHead& head, const WantedScope& wanted,
                                            std::uint64_t now_ms);
 S3Result<ParsedSignatureV2> checked_claim_v2(RequestHead& head, std::uint64_t now_ms);

@@ -26,7 +26,7 @@ struct ParsedSignatureV2 {
 // Whether the query, or the Authorization header, carries such a signature.
 bool is_presigned_v2(const RequestHead& head);
 bool is_authorization_v2(std::string_view value);
-// AWSAccessKeyId, Signature, Expires.
+// Whether the name is AWSAccessKeyId, Signature or Expires.
 bool is_signature_v2_param(std::string_view name);
 
 // Both fail with AccessDenied or InvalidArgument if the fields are malformed.

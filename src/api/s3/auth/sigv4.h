@@ -35,7 +35,7 @@ struct Scope {
     bool operator==(const Scope&) const = default;
 };
 
-// 32 bytes.
+// Derives the signing key, 32 bytes, from the secret.
 std::string signing_key(std::string_view secret, const Scope& scope);
 
 // A derived key that is prepared for many signatures: each costs half as much as sign().
@@ -70,15 +70,15 @@ class SigningKeyCache {
     std::array<std::list<Entry>, kSets> sets_;  // most recently used first
 };
 
-// Each escape of the path decoded and encoded again: the canonical form of S3, where nothing is
-// normalised and "%2F" stays apart from "/".
+// Returns the path with each escape decoded and encoded again. This is the canonical form of S3,
+// where nothing is normalised and "%2F" stays apart from "/".
 std::string canonical_path(std::string_view raw_path);
 // How to order the values of a repeated query key. AWS sorts them.
 enum class ValueOrder : std::uint8_t { kSorted, kAsSent };
-// Sorted; X-Amz-Signature left out.
+// Returns the query sorted by name, without X-Amz-Signature.
 std::string canonical_query(const std::vector<QueryParam>& query,
                             ValueOrder order = ValueOrder::kSorted);
-// `signed_headers` in order, lower case; each must be present in `head`.
+// `signed_headers` must be in order and in lower case, and each must be present in `head`.
 std::string canonical_request(const RequestHead& head,
                               const std::vector<std::string_view>& signed_headers,
                               std::string_view payload_hash,

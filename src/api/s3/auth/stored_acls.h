@@ -29,7 +29,9 @@ class StoredAcls {
   private:
     [[nodiscard]] bool allows_in_bucket(proto::Acl::Permission needed) const;
     [[nodiscard]] bool allows_of_object(proto::Acl::Permission needed) const;
+    // False if the operation would delete or overwrite an object of another user.
     [[nodiscard]] bool owns_replaced_object() const;
+    // False if the request names a multipart upload that another user began.
     [[nodiscard]] bool owns_named_upload() const;
 
     About about_;

@@ -1,8 +1,8 @@
 // Renders the JSON of an event notification, for webhooks and listeners, in AWS's or MinIO's format
-// (the *dialect*). What happened comes from a record of the change feed. The description of the
-// bucket and the object comes from the EventFacts that were saved with the record, or, without
-// them, from what a view of the metadata still has. May be called on any thread. Format:
-// docs/reference/events.md.
+// (the *dialect*). What happened comes from a record of the change feed, the ordered log of the
+// cluster's changes. The description of the bucket and the object comes from the EventFacts that
+// were saved with the record, or, without them, from what a View (a read snapshot of the metadata)
+// still has. May be called on any thread. Format: docs/reference/events.md.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +25,9 @@ struct Event {
     const proto::EventFacts* facts = nullptr;
 };
 
-// If false, the event counts as delivered without a request. MinIO has no test event, and programs
-// that were written for it would fail on one.
+// Whether events of this type are sent to a webhook of this dialect. If not, the event counts as
+// delivered without a request. MinIO has no test event, and programs that were written for it would
+// fail on one.
 bool is_sent(proto::EventType type, Dialect dialect);
 // Returns the body of the request to a webhook (application/json). May read a few rows of the
 // metadata.

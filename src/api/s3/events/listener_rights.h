@@ -1,6 +1,7 @@
 // Decides which events a listener (a client such as `mc watch`, see listening.h) may receive,
-// according to one view of the metadata. It gets the events of a key only if it could list that
-// key. An error must end the listener's stream: only a denial is a reason to skip an event.
+// according to one View (a read snapshot of the metadata). It gets the events of a key only if it
+// could list that key. An error must end the listener's stream: only a denial is a reason to skip
+// an event.
 #pragma once
 
 #include <string_view>
@@ -27,7 +28,8 @@ struct ListenerRights {
     [[nodiscard]] Result<bool> may_read(const proto::FeedRecord& record) const;
 };
 
-// False also if another bucket has this name now.
+// Whether the bucket with this name and id still exists. False also if another bucket has the name
+// now.
 Result<bool> is_bucket_there(const meta::View& view, std::string_view name, std::string_view id);
 
 }  // namespace hamster::s3::events

@@ -13,7 +13,8 @@
 
 namespace hamster::s3::events {
 
-// `types` are as in AWS's dialect. A rule may have no id yet. Its webhook may not exist.
+// Parses <NotificationConfiguration>. The `types` of each rule follow AWS's meaning of the event
+// names. A rule may have no id yet, and its webhook may not exist.
 S3Result<proto::Notifications> parse_rules(std::string_view body);
 std::string render_rules(const proto::Notifications& rules);
 
@@ -23,9 +24,11 @@ S3Result<std::uint64_t> types_of(const proto::Notifications::Rule& rule, Dialect
 
 // The error for a rule that names only events that Hamster never sends.
 std::unexpected<S3Error> refuse_never_sent(const proto::Notifications::Rule& rule);
-// `similar`: a webhook whose name differs only in case.
+// Returns the error for a rule whose webhook does not exist. `similar` is a webhook whose name
+// differs only in case.
 std::unexpected<S3Error> refuse_unknown_webhook(std::string_view name,
                                                 std::string_view similar = {});
+// Returns the error for a cluster in which some nodes run a release without events.
 std::unexpected<S3Error> refuse_before_upgrade();
 
 }  // namespace hamster::s3::events

@@ -23,7 +23,7 @@ namespace hamster::s3 {
 
 class AccessEntry {
   public:
-    // `peer`: the other end of the connection, with its port.
+    // `peer` is the address of the other end of the connection, with its port.
     AccessEntry(std::string peer, std::string request_id);
 
     // Each note_*() call adds what is known at that stage. A request that is rejected early skips
@@ -37,12 +37,14 @@ class AccessEntry {
     void note_website() { via_ = "website"; }
     void note_reply(const Reply& reply);
 
-    // `operation`: null if the request is none of S3's, or was refused before it had one. The
-    // request's own line comes last, after one for each key of DeleteObjects.
+    // Returns the lines to log. `operation` is null if the request is no S3 operation, or was
+    // rejected before it was routed. The request's own line comes last, after one for each key of
+    // DeleteObjects.
     [[nodiscard]] std::vector<base::LogRecord> records(const Operation* operation,
                                                        const RequestOutcome& ending) const;
 
   private:
+    // Builds the lines without redacting credentials, which records() does first where needed.
     [[nodiscard]] std::vector<base::LogRecord> records_as_sent(const Operation* operation,
                                                                const RequestOutcome& ending) const;
     [[nodiscard]] base::LogRecord begin(std::string_view operation, std::string_view what,

@@ -48,7 +48,7 @@ std::string domains_of(std::string_view list);
 // Returns the longest of `domains` that is `host` or a parent domain of it; otherwise localhost.
 std::string_view domain_above(std::string_view host, std::string_view domains);
 
-// A key as S3 takes it: 1..1024 bytes of UTF-8.
+// Checks that `key` is valid in S3: 1 to 1024 bytes of UTF-8.
 S3Result<> check_key(std::string_view key);
 
 }  // namespace hamster::s3

@@ -36,6 +36,7 @@ class AdmissionQueue {
 
     [[nodiscard]] NodeLimits& limits() const { return *limits_; }
     [[nodiscard]] runtime::World& world() const { return *context_->world; }
+    // Returns the current time and memory use, which the limiter takes with each call.
     [[nodiscard]] limit::LoadSnapshot moment() const;
 
     // Returns when the queued ticket has been admitted or rejected.
@@ -46,6 +47,7 @@ class AdmissionQueue {
     // Wakes the requests that sleep for a rate limit. Called at shutdown, when the connections are
     // closed.
     void end_sleeps() { cut_.request(); }
+    // Returns the signal that end_sleeps() raises.
     [[nodiscard]] const runtime::Stop& cut() const { return cut_; }
     // Call after the last request has ended.
     runtime::Task<void> stop() { return gate_.close(); }
@@ -90,7 +92,7 @@ class Admission final : public RequestThrottle {
     // Returns false if the rate limit changed before `until`.
     runtime::Task<bool> sleep_for_rate(limit::Us until);
     [[nodiscard]] bool try_take_slot();
-    // False: refused.
+    // Returns false if the limiter rejects the request.
     runtime::Task<bool> wait_for_slot();
     runtime::Task<S3Result<>> wait_to_be_let_in();
     [[nodiscard]] const NodeLimits::Meters& meters() const {
@@ -103,7 +105,9 @@ class Admission final : public RequestThrottle {
     base::UserId person_;  // the user whose rate limit applies; zero: none
     limit::Rate rate_;
     limit::Us rate_read_at_ = 0;  // 0: `rate_` came with the request and has no timestamp yet
+    // Whether the request is admitted.
     bool is_in_ = false;
+    // The bytes transferred in the current turn (kTurnBytes).
     std::uint64_t turn_bytes_ = 0;
     limit::Us client_wait_since_ = 0;
     std::optional<limit::Us> rate_allows_at_;  // nullopt: it need not wait for its rate

@@ -10,7 +10,7 @@
 
 namespace hamster::s3 {
 
-// Rejects a request with such a header if `operation` does not implement it.
+// Rejects a request that has a header of the first kind which `operation` does not implement.
 S3Result<> check_headers(const RequestHead& head, const Operation& operation);
 
 // Whether it begins with x-amz-, and yet means nothing to S3. CDNs add such headers after the

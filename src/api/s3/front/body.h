@@ -20,12 +20,14 @@ class RequestBody : public objects::BodySource {
   public:
     // Decoded length, when announced (Content-Length or x-amz-decoded-content-length).
     [[nodiscard]] virtual std::optional<std::uint64_t> length() const = 0;
-    // What the client announced: x-amz-checksum-<algo> header or trailer, or
-    // x-amz-sdk-checksum-algorithm; CHECKSUM_NONE when nothing.
+    // Returns the checksum algorithm that the client announced, by an x-amz-checksum-<algo> header
+    // or trailer or by x-amz-sdk-checksum-algorithm; CHECKSUM_NONE if it announced none.
     [[nodiscard]] virtual proto::ChecksumAlgorithm announced() const = 0;
-    // Also compute this one (before the first read), e.g. what the upload was created with.
+    // Requests a checksum with this algorithm too, such as the one that a multipart upload was
+    // created with. Call it before the first read.
     virtual void want_checksum(proto::ChecksumAlgorithm algorithm) = 0;
-    // Compute MD5 (the ETag); before the first read. Off for XML bodies without Content-MD5.
+    // Requests the MD5, for the ETag. Call it before the first read. Otherwise the MD5 is computed
+    // only to verify Content-MD5.
     virtual void want_md5() = 0;
 
     // These two are valid after read() has returned 0.
@@ -42,8 +44,8 @@ class RequestBody : public objects::BodySource {
     [[nodiscard]] virtual RequestThrottle* throttle() const = 0;
 };
 
-// The whole body in memory, verified: for XML. More than `limit` bytes: MalformedXML /
-// EntityTooLarge.
+// Reads the whole body into memory and verifies it, for XML documents. Fails with MalformedXML if
+// it has more than `limit` bytes.
 runtime::Task<S3Result<std::string>> read_all(RequestBody* body, std::size_t limit);
 
 }  // namespace hamster::s3

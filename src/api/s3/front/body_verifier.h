@@ -86,10 +86,13 @@ class BodyVerifier final : public RequestBody, public objects::FixedLength {
     RequestThrottle* throttle_ = nullptr;
     proto::ChecksumAlgorithm wanted_ = proto::CHECKSUM_NONE;
     bool wants_md5_ = false;
-    std::optional<DigestLane> lane_;       // of a large body, until its end
-    std::list<DigestLane> single_lanes_;   // of a long body: its other slow digests
-    std::vector<crypto::Digest> digests_;  // the others; each kind once
-    std::vector<std::pair<crypto::DigestKind, std::string>> values_;  // after the end
+    // A DigestLane hashes on the thread pool. `lane_` computes the MD5 of a large body, and perhaps
+    // its SHA-256, in SIMD batches. `single_lanes_` compute its other slow digests, one each.
+    // `digests_` are computed on the I/O loop, each kind once.
+    std::optional<DigestLane> lane_;
+    std::list<DigestLane> single_lanes_;
+    std::vector<crypto::Digest> digests_;
+    std::vector<std::pair<crypto::DigestKind, std::string>> values_;  // the results, after the end
     std::string md5_;
     std::uint64_t bytes_ = 0;
     bool started_ = false;

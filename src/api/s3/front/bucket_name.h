@@ -10,8 +10,8 @@ namespace hamster::s3 {
 
 // Whether a bucket can have this name.
 bool is_valid_bucket_name(std::string_view name);
-// Whether a new bucket can get it: also no dash beside a dot, which no host name has. Releases
-// before 0.7.0 made such buckets.
+// Whether a new bucket can get this name. In addition, it must have no dash beside a dot, which no
+// host name has. Releases before 0.7.0 made such buckets.
 bool is_valid_new_bucket_name(std::string_view name);
 // These rules, as a sentence for messages.
 inline constexpr std::string_view kBucketNameRules =

@@ -1,6 +1,7 @@
 // Per-bucket metrics of one node: requests and bytes. To bound the number of time series, there are
-// kSlots slots. A bucket gets a slot when a response proves that it exists; all other requests
-// count under kOther. All I/O loops share one BucketTraffic, and each counts through its own Tally.
+// kSlots *slots*, each a set of counters. A bucket gets a slot when a response proves that it
+// exists; all other requests count under kOther. All I/O loops share one BucketTraffic, and each
+// counts through a handle of its own, a Tally.
 //
 // A slot's series is exported until the bucket has been idle for kIdle, or deleted for kGone. Then
 // the series is hidden for kHiddenFor, and continues with its old counts if the bucket is used
@@ -54,8 +55,9 @@ class BucketTraffic {
         std::size_t place_of(const std::string& bucket);
 
         BucketTraffic* traffic_;
+        // The value of BucketTraffic::edition_ for which `places_` is current.
         std::uint64_t edition_ = 0;
-        std::unordered_map<std::string, std::size_t> places_;  // only looked up
+        std::unordered_map<std::string, std::size_t> places_;  // slots by bucket; never iterated
     };
 
   private:
@@ -70,7 +72,7 @@ class BucketTraffic {
     base::Collector collector_of(std::atomic<std::uint64_t> Slot::* count);
 
     runtime::Clock* clock_;
-    std::array<Slot, kSlots + 1> places_;    // the last one is kOther's
+    std::array<Slot, kSlots + 1> places_;    // the slots; the last one is kOther's
     std::atomic<std::uint64_t> edition_{0};  // grows with each change of `names_`
     std::atomic<std::int64_t> next_search_s_{INT64_MIN};
     std::mutex mutex_;                       // for `names_`

@@ -53,6 +53,7 @@ class ConnectionLimiter : public std::enable_shared_from_this<ConnectionLimiter>
     using Queue = std::list<std::shared_ptr<ConnectionSlot>>;
     struct Holder {
         std::uint64_t arrival = 0;
+        // The slots that it holds.
         Queue places;
     };
     using Holders = std::map<Who, Holder>;
@@ -60,6 +61,7 @@ class ConnectionLimiter : public std::enable_shared_from_this<ConnectionLimiter>
     using Rank = std::pair<std::int64_t, std::uint64_t>;
     static Rank rank_of(const Holder& holder);
 
+    // Whether the reserve has been reached.
     [[nodiscard]] bool is_crowded() const { return taken_.load() > count_ - reserve_; }
     // Call these with the mutex held.
     void add(std::shared_ptr<ConnectionSlot> slot, Who who);
@@ -74,7 +76,9 @@ class ConnectionLimiter : public std::enable_shared_from_this<ConnectionLimiter>
     base::Counter& refused_requests_;
     base::Counter& refused_connections_;
     std::atomic<std::int64_t> taken_{0};  // written under the mutex
+    // The connections that are serving an authenticated request.
     std::atomic<std::int64_t> working_{0};
+    // The evicted connections that their loops have yet to close.
     std::atomic<std::int64_t> closing_{0};
     std::mutex mutex_;
     Holders holders_;
@@ -93,9 +97,10 @@ class ConnectionSlot {
     S3Result<> begin_work(const Identity& who);
     // Call when the response is sent, whether or not begin_work() was called.
     void end_work(runtime::Time now);
-    // Call once for each response that would keep the connection open. True: close it instead.
+    // Whether the connection must be closed after this response. Call once for each response that
+    // would keep it open.
     [[nodiscard]] bool loses_keep_alive();
-    // Once, when the connection is over.
+    // Gives the slot back. Call once, when the connection has ended.
     void leave();
 
   private:
@@ -103,11 +108,12 @@ class ConnectionSlot {
     static constexpr std::int64_t kBusy = INT64_MAX;
     static constexpr std::int64_t kEvicted = INT64_MAX - 1;
     [[nodiscard]] bool is_over_share() const;
+    // Makes `user` the holder of this slot.
     void belong_to(const base::UserId& user);
 
     ConnectionLimiter* const places_;
     const runtime::Executor executor_;
-    runtime::Stream* stream_;  // null when it is left
+    runtime::Stream* stream_;  // null after leave()
     // Since when the connection is spare, in microseconds; or kBusy or kEvicted. Other loops
     // change it only from spare to kEvicted, which is final.
     std::atomic<std::int64_t> spare_since_;

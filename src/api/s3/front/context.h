@@ -49,12 +49,14 @@ class SiteService;
 class Trace;
 
 struct Context {
-    runtime::World* world;  // of this loop
+    runtime::World* world;  // this loop's clock, disk, network and random source
+    // The Raft group of the metadata. It gives views (read snapshots), and commits commands.
     meta::Group* metadata;
+    // Stores and reads the bytes of objects.
     objects::Service* objects;
     const Settings* settings;
     base::Metrics* metrics;
-    keys::KeyRing* keys = nullptr;  // of encrypted objects
+    keys::KeyRing* keys = nullptr;  // the keys of encrypted objects
     // Whether this node is ready to serve clients; if unset, it is. Does not block, and may be
     // called on any loop.
     std::function<bool()> is_ready = {};
@@ -69,7 +71,7 @@ struct Context {
     RejectionLogLimiter refused_changes = {};
     std::uint64_t no_quotas_at = 0;  // the last `generation` at which nobody had a quota
     AuditSink* audit = nullptr;      // null: refusals and reads leave no records
-    bool is_of_console = false;      // its requests come through the console's address
+    bool is_of_console = false;      // its requests arrive at the web console's address
     reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
     SiteService* site = nullptr;                 // handles messages from a first site; may be null
     Trace* trace = nullptr;                      // null: requests cannot be traced
@@ -82,8 +84,9 @@ struct Context {
     }
 };
 
-// Every handler: parse, authorize, plan (pure), perform, reply. `body` is never null (it may be
-// empty). Parameters outlive the task.
+// Every handler parses the request, authorizes it, plans (builds the command or the read, without
+// I/O), performs that, and replies. `body` is never null, but may be empty. The parameters outlive
+// the task.
 using Handler = runtime::Task<S3Result<Reply>> (*)(Context* context, const VerifiedRequest* request,
                                                    RequestBody* body);
 

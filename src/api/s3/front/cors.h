@@ -32,8 +32,9 @@ const proto::Cors::Rule* find_rule(const proto::Cors& cors, const CorsRequest& q
 void add_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
                       const proto::Cors::Rule* rule, const CorsRequest& question);
 
-// The same for a bucket without rules, by the setting cors-origins. As in MinIO, a page may use all
-// methods and headers, and see all of `headers`. False: it is not allowed.
+// Adds the CORS headers for a bucket without rules, by the cluster setting cors-origins. As in
+// MinIO, a page may use all methods and headers, and see all of `headers`. Returns false if the
+// origin is not allowed.
 bool add_default_cors_headers(std::vector<std::pair<std::string, std::string>>& headers,
                               const proto::ClusterSettings& settings, const CorsRequest& question);
 

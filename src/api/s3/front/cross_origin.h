@@ -12,12 +12,13 @@
 
 namespace hamster::s3 {
 
-// OPTIONS. BadRequest without Origin; AccessForbidden when no rule fits, whether or not there is
-// such a bucket.
+// Responds to an OPTIONS request. Fails with BadRequest if it has no Origin, and with
+// AccessForbidden if no rule matches, whether or not the bucket exists.
 runtime::Task<S3Result<Reply>> answer_preflight(Context* context, Address address,
                                                 CorsRequest question);
 
-// Adds what they say about a reply to `question`. `bucket` may be empty.
+// Adds to `reply` the CORS headers that the bucket's rules, or the cluster setting, give for
+// `question`. `bucket` may be empty.
 void add_cross_origin(Context* context, const std::string& bucket, const CorsRequest& question,
                       Reply& reply);
 

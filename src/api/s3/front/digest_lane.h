@@ -43,6 +43,7 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     // While this many bodies are hashed but not yet stored, the next one can wait for a fuller
     // batch.
     static constexpr std::size_t kDiskQueue = 8;
+    // The longest that a reader waits for a fuller batch at the end of its body.
     static constexpr runtime::Micros kLongestLinger = std::chrono::milliseconds(30);
 
     // If `kernel` is null, each DigestLane brings its own digest.
@@ -58,22 +59,25 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     friend class DigestLane;
     struct Body;
     using Batch = std::vector<std::shared_ptr<Body>>;
+    // What a reader waits for: room for another piece, or the end of its body's hashing.
     enum class Wait : std::uint8_t { kNothing, kRoom, kEnd };
 
     std::shared_ptr<Body> open(runtime::World* world);
     // Returns true if the reader must wait. It is signalled when the condition `wait` holds.
     bool must_wait(Body& body, Wait wait);
     void add(const std::shared_ptr<Body>& body, base::Buffer piece);
+    // Whether the reader, at the end of its body, may wait for a fuller batch.
     bool may_linger(const Body& body);
     void note_hashed(Body& body);
     void close(const std::shared_ptr<Body>& body);
 
     void start_job_if_needed(std::unique_lock<std::mutex> lock, runtime::BlockingPool* pool);
     void post_job(runtime::BlockingPool* pool);
+    // Hashes one batch on the pool. Returns false if this job is no longer needed.
     bool hash_batch();
     void give_back(const Batch& batch, std::size_t hashed_bytes);
 
-    // Under mutex_:
+    // Call these with `mutex_` held. has_come() says whether the condition `wait` holds.
     [[nodiscard]] bool has_come(const Body& body, Wait wait) const;
     [[nodiscard]] bool should_wake(const Body& body) const;
     [[nodiscard]] bool is_due(const Body& body) const;
@@ -86,7 +90,7 @@ class DigestBatcher : public std::enable_shared_from_this<DigestBatcher> {
     std::mutex mutex_;
     std::list<std::shared_ptr<Body>> bodies_;  // those with pieces; first who has waited longest
     std::size_t open_ = 0;                     // bodies, with pieces or without
-    std::size_t hashed_ = 0;  // bodies that are open no more, and whose lane still lives
+    std::size_t hashed_ = 0;  // bodies that are fully hashed, and whose DigestLane still lives
     std::size_t memory_bytes_ = 0;
     std::size_t jobs_ = 0;  // on the pool, running or not
 };

@@ -30,7 +30,7 @@ class EndpointRequest {
 
     // Runs an operation of S3 with the body of the request. An error is a reply, too.
     virtual runtime::Task<Reply> perform(S3Result<Authenticated> verified) = 0;
-    // The same for IAM.
+    // Runs an operation of IAM. An error is a reply, too.
     virtual runtime::Task<Reply> ask(S3Result<VerifiedQuery> verified) = 0;
 
     // Describes work that the endpoint does itself.

@@ -17,14 +17,15 @@ bool is_proxy(std::string_view address, std::span<const access::AddressRange> pr
 // X-Forwarded-For that is not a trusted proxy itself.
 std::string_view source_of(const RequestHead& head, std::span<const access::AddressRange> proxies);
 
-// The same for logs. Empty unless a trusted proxy has named another client, by a real address.
+// Returns the client's address for logs. It is empty unless a trusted proxy has named another
+// client, by a valid IP address.
 std::string_view forwarded_client(const RequestHead& head,
                                   std::span<const access::AddressRange> proxies);
 
 // Whether the client uses TLS. Behind a trusted proxy, X-Forwarded-Proto reports that.
 bool is_encrypted(const RequestHead& head, std::span<const access::AddressRange> proxies);
 
-// "192.0.2.1:443" and "[2001:db8::1]:443" without the port.
+// Removes the port from an address such as "192.0.2.1:443" or "[2001:db8::1]:443".
 std::string_view without_port(std::string_view peer);
 
 }  // namespace hamster::s3

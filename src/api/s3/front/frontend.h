@@ -24,12 +24,13 @@ namespace hamster::s3 {
 class Endpoint;
 
 struct ServerOptions {
-    // Shared by all loops of the node. If one is null, the server creates its own, with the
-    // defaults.
+    // These three are shared by all loops of the node: `places` limits the connections, `limits`
+    // the requests, and `spread` balances the connections over the loops. If one is null, the
+    // server creates its own, with the defaults.
     std::shared_ptr<ConnectionLimiter> places;
     std::shared_ptr<NodeLimits> limits;
     std::shared_ptr<ConnectionBalancer> spread;
-    int shed_status = 503;    // of SlowDown; or 429
+    int shed_status = 503;    // the HTTP status of SlowDown: 503 or 429
     DigestBatchers batchers;  // shared between the node's loops, through copies of these options
 
     runtime::Micros idle = std::chrono::seconds(30);  // for the next request to begin
@@ -46,7 +47,8 @@ struct ServerOptions {
     BucketTraffic* traffic = nullptr;  // of the whole node; null: nothing is counted by bucket
     Endpoint* endpoint = nullptr;  // this loop's; it gets every request. Null: they are S3 requests
     Endpoint* minio_admin = nullptr;  // of this loop, for MinIO's admin API. Null: that is off
-    // Whether the cluster can do without this node. Empty: it cannot.
+    // Whether the cluster can do without this node, for MinIO's maintenance check. If unset, it
+    // cannot.
     std::function<runtime::Task<bool>()> may_stop = {};
     bool serves_websites = false;  // instead of S3
 };

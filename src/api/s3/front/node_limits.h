@@ -27,10 +27,11 @@ inline constexpr std::size_t kMostListenersOfUser = 250;
 
 class NodeLimits {
   public:
-    // Every ticket that is given to the limiter must be of this type.
+    // A ticket is one request's entry in the limiter. Every ticket that is given to the limiter
+    // must be of this type.
     struct Ticket : limit::Ticket {
         runtime::World* loop = nullptr;
-        std::optional<runtime::Event> decided;  // made by its loop when it has been queued
+        std::optional<runtime::Event> decided;  // set by the request's loop when it is queued
     };
     struct Meters {
         base::Counter* admitted;
@@ -102,7 +103,8 @@ class NodeLimits {
     std::unique_ptr<Listening> begin_listening(const Identity& who);
     // Background work slows down while this is true.
     [[nodiscard]] bool is_overloaded() const;
-    // Calls limit::Limiter::delays() under the lock.
+    // Returns the latency counts by which repair throttles itself. `disturbs` says that repair is
+    // running, so the limiter must not learn the next latencies as normal.
     limit::LatencyCounts delays(bool disturbs);
     // Returns for how many seconds the node has been shedding load; 0 if it is not.
     [[nodiscard]] std::uint64_t shedding_s() const;
@@ -112,6 +114,7 @@ class NodeLimits {
     void add_gauges(base::Metrics* metrics);
 
     runtime::Clock* clock_;
+    // The node's maximum number of admitted requests.
     const std::uint32_t crowd_;
     std::array<Meters, limit::kClasses.size()> meters_{};
     std::atomic<std::uint32_t> admitted_{0};

@@ -48,7 +48,7 @@ struct Operation {
     Handler handler;
     Traits traits = Traits::kNoTraits;
 
-    // Whether it has at least one of them.
+    // Whether the operation has at least one of the traits, or groups of condition keys, in `any`.
     [[nodiscard]] constexpr bool has(Traits any) const {
         return (std::to_underlying(traits) & std::to_underlying(any)) != 0;
     }

@@ -13,7 +13,7 @@
 
 namespace hamster::s3 {
 
-// The longest policy, with every byte escaped, fits.
+// The limit of a query's body. The longest policy fits, even with every byte escaped.
 inline constexpr std::size_t kMaxQueryBytes = 256 * 1024;
 
 // Whether a request that names no bucket is a query.
@@ -22,7 +22,7 @@ bool is_query(const RequestHead& head);
 runtime::Task<S3Result<std::string>> read_query_body(ByteSource* body,
                                                      std::size_t limit = kMaxQueryBytes);
 
-// Immutable. Made by the authenticator only.
+// A query that has been authenticated. Immutable. Only the authenticator creates it.
 class VerifiedQuery {
   public:
     // Its query has the parameters of the form, too.

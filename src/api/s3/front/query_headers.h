@@ -12,12 +12,13 @@
 
 namespace hamster::s3 {
 
-// If-Match, If-None-Match, If-Modified-Since and If-Unmodified-Since, in any case.
+// Whether the name is If-Match, If-None-Match, If-Modified-Since or If-Unmodified-Since, ignoring
+// case.
 bool is_condition_param(std::string_view name);
 
 // Adds the conditions, Content-MD5, and the x-amz- and x-minio- parameters to the headers of
-// `head`. A header of the same name must have the same value. `signed_headers`: of version 4,
-// sorted; else null.
+// `head`. A header of the same name must have the same value. `signed_headers` is the sorted list
+// of a Version 4 signature, or null for any other request.
 S3Result<> hoist_params(RequestHead& head, const std::vector<std::string_view>* signed_headers);
 
 }  // namespace hamster::s3

@@ -30,6 +30,7 @@ class RejectionLogLimiter {
     }
 
   private:
+    // When the token bucket will be full again.
     runtime::Time paid_at_;
     std::uint64_t left_out_ = 0;
 };

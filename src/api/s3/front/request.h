@@ -41,7 +41,7 @@ struct RequestHead {
     unsigned http_minor = 1;
     bool keep_alive = true;
     bool secure = false;  // came over TLS
-    std::string client;   // its address, without the port
+    std::string client;   // the peer's IP address, without the port
     bool expect_continue = false;
     bool chunked = false;                         // Transfer-Encoding: chunked
     std::optional<std::uint64_t> content_length;  // absent when chunked or none
@@ -62,8 +62,9 @@ std::string_view trimmed(std::string_view text);
 
 // The authenticated caller of a request.
 struct Identity {
-    base::UserId user;  // or role; zero: root, also where a session may do less than root
-    std::string name;   // display name
+    // the user or role; zero: root, also in a session that may do less than root
+    base::UserId user;
+    std::string name;  // display name
     std::string access_key_id;
     std::shared_ptr<const Rights> rights = nullptr;  // of a key that is in the metadata
     std::uint64_t generation = 0;  // Context::generation before `rights` were read
@@ -72,7 +73,7 @@ struct Identity {
     // A fingerprint of the root secret that signed the request, or from which its temporary key was
     // issued. Never stored.
     std::uint64_t root_fingerprint = 0;
-    // The rates of the user behind the key (Rights::person), on this node. 0: no limit.
+    // The rate limits of the user behind the key (Rights::person), on this node. 0: no limit.
     std::uint64_t requests_per_s = 0;
     std::uint64_t bytes_per_s = 0;
     // Returns the owner of the buckets and objects that this caller creates.
@@ -101,7 +102,7 @@ struct Signing {
 
 class Authenticator;
 
-// Immutable. Made by the authenticator only.
+// A request that has been authenticated and routed. Immutable. Only the authenticator creates it.
 class VerifiedRequest {
   public:
     [[nodiscard]] const RequestHead& head() const { return head_; }
@@ -127,7 +128,7 @@ class VerifiedRequest {
         copy.document_ = document;
         return copy;
     }
-    // The same request for the keys without their first slashes (s3/minio/first_slash.h).
+    // Returns a copy whose object keys have lost their leading slashes (s3/minio/first_slash.h).
     [[nodiscard]] VerifiedRequest without_first_slashes() const;
     // Returns a copy that reads another key of a website; only for anonymous requests. With
     // `is_whole`, the range and the conditions are dropped.

@@ -28,13 +28,14 @@ struct RequestOutcome {
 
 class RequestMetrics {
   public:
-    // `traffic` null: nothing is counted by bucket.
+    // If `traffic` is null, nothing is counted by bucket.
     RequestMetrics(base::Metrics* metrics, BucketTraffic* traffic, bool is_of_console = false);
 
-    // `operation` null: refused before it had one. `bucket` empty: it names none.
+    // Counts an S3 request. `operation` is null if it was rejected before it was routed. `bucket`
+    // is empty if it names none.
     void finished(const Operation* operation, const std::string& bucket, runtime::Time now,
                   const RequestOutcome& ending);
-    // `name` as in QueryName.
+    // Counts a request to IAM or STS. `name` is its operation, such as iam:CreateUser.
     void finished_query(const std::string& name, const RequestOutcome& ending);
     // Shared by all loops of the node, so their values bound the whole node.
     base::Gauge& in_flight() { return in_flight_; }

@@ -38,7 +38,8 @@ struct Route {
 // Returns the operation's row, which is never null.
 S3Result<const Operation*> route(const RequestHead& head, Level level);
 
-// The known sub-resource that the query names; "" none. InvalidArgument if it names two.
+// Returns the known sub-resource that the query names, or "" if there is none. Fails with
+// InvalidArgument if it names two.
 S3Result<std::string_view> subresource_of(const RequestHead& head);
 
 // True for a browser's form upload (POST policy), which carries its signature inside the body.

@@ -18,7 +18,8 @@ class Session;
 
 class Server {
   public:
-    // Everything pointed to must outlive the server. `handler`: as in Frontend.
+    // Everything pointed to must outlive the server. `handler` serves every request: it is
+    // run_operation(), except for websites and tests.
     Server(Context* context, CredentialSource* credentials, Handler handler, ServerOptions options);
     Server(const Server&) = delete;
     Server& operator=(const Server&) = delete;
@@ -29,7 +30,7 @@ class Server {
     void start(std::unique_ptr<runtime::Listener> listener);
     // Serves one connection that came another way (tests).
     void serve(std::unique_ptr<runtime::Stream> stream);
-    // The same, and returns when it is over.
+    // Serves such a connection, and returns when it has ended.
     runtime::Task<void> serve_to_end(std::unique_ptr<runtime::Stream> stream);
     // Stops accepting, closes idle connections, lets running requests finish for up to `limit`,
     // then cuts what is left. Call once; nothing may follow but destruction.
@@ -40,6 +41,8 @@ class Server {
     // Takes a connection slot. If there is none, closes the stream and returns null.
     std::shared_ptr<ConnectionSlot> take_slot(runtime::Stream* stream);
     static runtime::Task<void> accept_loop(Server* server);
+    // These two move an accepted connection to another loop: pass_on() runs on the accepting loop,
+    // take_over() on the other.
     static runtime::Task<void> pass_on(Server* to, std::unique_ptr<runtime::Stream> stream);
     static runtime::Task<void> take_over(Server* server, std::unique_ptr<runtime::Stream> stream);
     // The connection must already be counted in `own_loop_`.

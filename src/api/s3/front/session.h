@@ -47,7 +47,7 @@ class Session {
         std::string bucket;                    // that the URL names; empty: none
         std::string host_advice;               // an error hint, if the bucket came from Host
         CorsRequest cors;
-        std::string query;            // its name, if it is one of IAM or STS
+        std::string query;            // the operation's name, if it is a request to IAM or STS
         bool is_of_endpoint = false;  // an endpoint served it itself: it is no S3 request
         std::string reply_head;       // of a reply that is no stream, while it is sent
         RequestOutcome ending;
@@ -64,7 +64,8 @@ class Session {
     Exchange begin_exchange();
     runtime::Task<std::unique_ptr<RequestHead>> read_head();
     runtime::Task<void> refuse_head(S3Error error);
-    // False when the connection cannot be used further. Both may take what `head` holds.
+    // serve() handles one request, and returns false if the connection cannot be used further. Both
+    // functions may move from `head`.
     runtime::Task<bool> serve(RequestHead* head);
     runtime::Task<S3Result<Reply>> perform(Exchange* exchange, RequestHead* head, HttpBody* http);
     [[nodiscard]] Reply answer_ready_check() const;
@@ -90,7 +91,7 @@ class Session {
     Reply reply_to(const Exchange& exchange, const S3Error& error);
     // Whether the node is busy or short of memory, so that slow readers may be disconnected.
     [[nodiscard]] bool is_crowded() const;
-    // False when the client is gone or the body could not be sent whole.
+    // The send functions return false if the client is gone or the body could not be sent whole.
     runtime::Task<bool> send(Exchange* exchange, Reply* reply, bool close);
     // Sends an error in place of a response whose body failed before its first byte.
     runtime::Task<bool> send_instead(Exchange* exchange, Error error, bool close);
@@ -99,11 +100,14 @@ class Session {
     // These three are defined in session_endless.cc. admit_endless() fails with SlowDown.
     S3Result<> admit_endless(Exchange* exchange, const Identity& who);
     runtime::Task<bool> send_endless(Exchange* exchange, Reply* reply, bool close);
-    // True: the body has come to a proper end.
+    // Polls `body` and sends what it yields. Returns true if the body has come to a proper end.
     runtime::Task<bool> follow(Exchange* exchange, EndlessBody* body);
     runtime::Task<bool> write(Exchange* exchange, base::Bytes first, base::Bytes second);
-    // Takes what is left of a refused body off the connection.
+    // Discards the rest of a rejected body. Returns false if its end was not reached, after an
+    // error or more than `most_bytes`.
     runtime::Task<bool> drain(HttpBody* http, std::uint64_t most_bytes);
+    // Stops sending, and discards what the client still sends for a while, so that it gets the
+    // response and not a TCP reset.
     runtime::Task<void> linger();
     std::string head_of(const Exchange& exchange, const Reply& reply, bool close);
     // Records the request in the metrics, the trace and the access log. `is_sent`: the whole

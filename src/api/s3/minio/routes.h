@@ -12,7 +12,7 @@
 
 namespace hamster::s3 {
 
-// A quick test, and the only cost for all other requests.
+// Whether the path is below /minio/. This test is the only cost for all other requests.
 inline bool may_be_for_minio(const RequestHead& head) {
     return head.raw_path.starts_with("/minio/");
 }

@@ -1,8 +1,8 @@
-// Opens the bucket of a request: takes a linearizable view of the metadata, finds the bucket, and
-// authorizes the request. A handler must do this before it reads or changes anything in a bucket.
-// The result, BucketAccess, holds that view and the bucket's row for the rest of the request.
-// Opening fails with NoSuchBucket or AccessDenied, or if this node cannot confirm that its metadata
-// is current.
+// Opens the bucket of a request: takes a linearizable View (a read snapshot of the metadata), finds
+// the bucket, and authorizes the request. A handler must do this before it reads or changes
+// anything in a bucket. The result, BucketAccess, holds that view and the bucket's row for the rest
+// of the request. Opening fails with NoSuchBucket or AccessDenied, or if this node cannot confirm
+// that its metadata is current.
 #pragma once
 
 #include <string_view>
@@ -17,7 +17,7 @@
 namespace hamster::s3::ops {
 
 struct BucketAccess {
-    meta::Group* group;  // that holds the bucket
+    meta::Group* group;  // the Raft group of the metadata that holds the bucket
     meta::View view;     // of that group
     proto::Bucket bucket;
     base::BucketId id;
@@ -33,7 +33,8 @@ struct BucketAccess {
         Result<std::optional<meta::VersionOutline>> found;
     };
     mutable std::optional<ReadAhead> ahead = {};
-    // Like VersionOutline::find(), but consumes the prefetched version if that is the one.
+    // Returns the *outline* of a version: its record without the list of parts. `name` is its id,
+    // or nullopt for the newest. Consumes the prefetched version if that is the one.
     [[nodiscard]] Result<std::optional<meta::VersionOutline>> outline_of(
         const std::string& key, const std::optional<base::VersionId>& name) const;
 
@@ -45,7 +46,7 @@ struct BucketAccess {
 };
 
 // Authorizes the request's own operation on its own bucket and key, x-amz-expected-bucket-owner
-// included. `sent`: as in AuthzRequest.
+// included. `sent` holds the condition keys that only the operation knows, or is null.
 runtime::Task<S3Result<BucketAccess>> open_bucket(Context* context, const VerifiedRequest* request,
                                                   const SentFacts* sent = nullptr);
 // For operations whose condition keys come from a body that is yet to be read. This does NOT
@@ -65,7 +66,8 @@ runtime::Task<S3Result<BucketAccess>> open_named_bucket(Context* context,
 void remove_unpermitted_headers(Context* context, const BucketAccess& access,
                                 const VerifiedRequest& request, Reply& reply);
 
-// AccessDenied when the header is there and names somebody else. Pure.
+// Fails with AccessDenied if the header `owner_header` is present and does not name the bucket's
+// owner. Pure.
 S3Result<> check_expected_owner(const RequestHead& head, std::string_view owner_header,
                                 const proto::Bucket& bucket);
 

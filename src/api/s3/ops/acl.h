@@ -26,20 +26,22 @@ struct AclOwners {
 S3Result<std::string> render_acl(const meta::View& view, const std::string& owner,
                                  const proto::Acl* acl);
 
-// What x-amz-acl or x-amz-grant-* ask for; nullopt: nothing. InvalidArgument, InvalidRequest.
+// Returns the ACL that x-amz-acl or x-amz-grant-* ask for; nullopt if there is no such header.
+// Fails with InvalidArgument or InvalidRequest.
 S3Result<std::optional<proto::Acl>> requested_acl(const RequestHead& head, const meta::View& view,
                                                   const AclOwners& whose);
 
-// <AccessControlPolicy>. MalformedXML; InvalidArgument for users who do not exist; AccessDenied if
-// it names another owner than `owner`.
+// Parses <AccessControlPolicy>. Fails with MalformedXML, with InvalidArgument for users who do not
+// exist, and with AccessDenied if it names another owner than `owner`.
 S3Result<proto::Acl> parse_acl(std::string_view body, const meta::View& view,
                                std::optional<std::string_view> owner);
 
 // For each grant, the name and the value of the header x-amz-grant-* that asks for it. Pure.
 std::vector<std::pair<std::string, std::string>> grant_headers(const proto::Acl& acl);
 
-// The grants of such a body as the headers x-amz-grant-* would say them, for Question::sent. None
-// if it cannot be read: the operation refuses it later.
+// Returns the grants of an <AccessControlPolicy> as the condition keys that the headers
+// x-amz-grant-* would give, for AuthzRequest::sent. Returns none if the body cannot be parsed: the
+// operation rejects it later.
 SentFacts facts_of_acl(std::string_view body, const meta::View& view);
 
 // Whether the ACL grants anything to somebody other than `owner`.
@@ -60,10 +62,11 @@ struct NewAcl {
         if (acl) *record.mutable_acl() = *acl;
     }
 };
-// AccessControlListNotSupported where the bucket enforces that objects are its owner's.
+// Returns the owner and ACL of the object that the request creates. Fails with
+// AccessControlListNotSupported if it asks for grants in a bucket that has ACLs disabled.
 S3Result<NewAcl> acl_of_new(const BucketAccess& access, const VerifiedRequest& request);
 
-// AccessDenied for a public ACL where the bucket blocks those.
+// Fails with AccessDenied if the ACL is public and the bucket blocks public ACLs.
 S3Result<> check_public(const BucketAccess& access, const proto::Acl& acl);
 
 }  // namespace hamster::s3::ops

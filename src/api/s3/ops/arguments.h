@@ -13,19 +13,19 @@
 
 namespace hamster::s3::ops {
 
-// InvalidArgument with ArgumentName and ArgumentValue, as AWS details it.
+// Returns InvalidArgument with the details ArgumentName and ArgumentValue, as AWS does.
 [[gnu::cold]] std::unexpected<S3Error> invalid_argument(std::string_view name,
                                                         std::string_view value,
                                                         std::string message = {});
 
-// max-keys and its like: absent or empty gives `cap`; larger than `cap` is cut to it. What is not
-// an integer in 0..2^31-1 is refused.
+// Parses a page size such as max-keys. Returns `cap` if it is absent, empty or larger than `cap`.
+// What is not an integer in 0..2^31-1 is rejected.
 S3Result<std::uint32_t> count_argument(std::string_view name, std::optional<std::string_view> value,
                                        std::uint32_t cap);
-// part-number-marker: absent or empty gives 0.
+// Parses part-number-marker. Returns 0 if it is absent or empty.
 S3Result<std::uint32_t> marker_argument(std::string_view name,
                                         std::optional<std::string_view> value);
-// 1..10000; refused otherwise.
+// Parses a part number, which must be in 1..10000.
 S3Result<std::uint32_t> part_number_argument(std::string_view value);
 
 // The parameter, or "" when absent.

@@ -1,7 +1,7 @@
 // Conditional requests (If-Match and the like). The conditions of reads and of copy sources are
 // evaluated here, by RFC 9110 section 13.2.2 as AWS applies it. The condition of a write is decided
-// atomically, when its command is applied to the metadata; it is also checked here first, to avoid
-// reading a body in vain. The functions do no I/O.
+// atomically, when the metadata's state machine applies its committed command; it is also checked
+// here first, to avoid reading a body in vain. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,8 @@ enum class Verdict : std::uint8_t {
     kMatchFailed,       // If-Match
     kUnmodifiedFailed,  // If-Unmodified-Since
 };
-// `etag` without quotes. Dates have whole seconds, so the object's are cut to those.
+// Evaluates the conditions for an object. `etag` has no quotes. HTTP dates have whole seconds, so
+// `modified_ms` is rounded down to those.
 Verdict judge(const ReadConditions& conditions, std::string_view etag, std::uint64_t modified_ms);
 
 // True when a (list of) entity tag(s) names `etag`; "*" names all. A weak tag matches only when
@@ -46,16 +47,16 @@ std::string quoted_etag(std::string_view etag);
 // truncated: it matches nothing either way, and the command stays short.
 std::string wanted_etag(std::string_view etag);
 
-// If-Match / If-None-Match of PutObject, CopyObject, CompleteMultipartUpload. NotImplemented for
-// what S3 does not offer there (If-None-Match other than *, dates).
+// Parses If-Match and If-None-Match of PutObject, CopyObject and CompleteMultipartUpload. Fails
+// with NotImplemented for what S3 does not offer there (If-None-Match other than *, dates).
 S3Result<proto::Precondition> write_precondition(const RequestHead& head);
-// If-Match, x-amz-if-match-last-modified-time, x-amz-if-match-size of DeleteObject.
+// Parses If-Match, x-amz-if-match-last-modified-time and x-amz-if-match-size of DeleteObject.
 S3Result<proto::Precondition> delete_precondition(const RequestHead& head);
 // Fails as the state machine would for a write over `newest` (null: no version).
 S3Result<> check_write_precondition(const proto::Precondition& precondition,
                                     const proto::Version* newest);
 
-// PreconditionFailed naming the condition, e.g. "If-Match".
+// Returns a PreconditionFailed error that names the condition, such as "If-Match".
 S3Error precondition_failed(std::string_view condition);
 
 }  // namespace hamster::s3::ops

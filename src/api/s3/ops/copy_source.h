@@ -15,11 +15,11 @@ namespace hamster::s3::ops {
 
 // The source of a copy, found and authorized.
 struct CopyOrigin {
-    meta::View view;  // that the version was read from
+    meta::View view;  // the read snapshot of the metadata that the version came from
     proto::Bucket bucket;
     proto::Version version;  // with CopySource::range, it may lack the parts outside of that
     std::optional<crypto::Key256> key;    // the client's key, if the source uses SSE-C
-    RequestThrottle* throttle = nullptr;  // as in CopySource
+    RequestThrottle* throttle = nullptr;  // of the request that reads it; null: it has no limits
     std::uint64_t parts_offset = 0;       // where its parts begin in the object
 };
 
@@ -32,12 +32,13 @@ struct CopySource {
     std::string version_id = {};          // `version` as clients write it
     std::optional<std::string_view> range = {};  // x-amz-copy-source-range: no more will be read
 };
-// [/]bucket/key[?versionId=id], bucket and key as in a query: '+' is a space, and %2B a plus. The
-// '?' is looked for before decoding: an encoded one belongs to the key. Pure.
+// Parses [/]bucket/key[?versionId=id]. Bucket and key are encoded as in a query: '+' is a space,
+// and %2B a plus. The '?' is looked for before decoding: an encoded one belongs to the key. Pure.
 S3Result<CopySource> parse_copy_source(std::string_view header);
 
 // Authorizes reading the source, finds the version, evaluates x-amz-copy-source-if-*, and checks
-// the client's key. A copy that lost its blobs to a concurrent overwrite calls this again.
+// the client's key. A copy calls this again if a concurrent overwrite has deleted the source's
+// blobs (the stored bytes of the object or its parts).
 runtime::Task<S3Result<CopyOrigin>> open_copy_source(Context* context,
                                                      const VerifiedRequest* request,
                                                      const CopySource* source);

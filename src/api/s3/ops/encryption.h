@@ -42,10 +42,10 @@ runtime::Task<S3Result<NewEncryption>> copy_encryption(Context* context, const R
                                                        const proto::Encryption* source);
 // Whether the request says how the new object is to be encrypted.
 bool asks_for_encryption(const RequestHead& head);
-// Whether a copy with the encryption `to` can share the blobs of a source with `from`. Never with
-// SSE-C, where the key may differ each time.
+// Whether a copy with the encryption `to` can share the blobs (stored bytes) of a source with
+// `from`. Never with SSE-C, where the key may differ each time.
 bool can_share_bodies(const proto::Encryption& from, const proto::Encryption& to);
-// For a part. The client's key must be that of the upload.
+// Returns the encryption of a new part of `upload`. An SSE-C key must be that of the upload.
 S3Result<NewEncryption> part_encryption(const Context& context, const RequestHead& head,
                                         const BucketAccess& access, const proto::Upload& upload);
 
@@ -57,7 +57,8 @@ S3Result<> check_upload_key(const Context& context, const RequestHead& head,
 // context fits a named key. SSE-C headers are checked by the functions above. Pure.
 bool repeats_encryption(const Header& header, const proto::Encryption& encryption);
 
-// As from_error(), but it tells the client if this node lacks a master key.
+// Maps a failure to an S3 error like from_error(), but tells the client if this node lacks a master
+// key, which protects the keys of objects.
 S3Error key_error(const Context& context, const meta::View& view, const Error& error);
 
 // Returns the SSE-C key that decrypts an object; nullopt if none is needed. Fails with
@@ -67,12 +68,13 @@ S3Result<std::optional<crypto::Key256>> reading_key(const Context& context, cons
                                                     const proto::Encryption& encryption,
                                                     KeyFor whose = KeyFor::kObject);
 
-// Whether the named key of an encryption is there and enabled: KMS.NotFoundException,
-// KMS.DisabledException.
+// Fails with KMS.NotFoundException or KMS.DisabledException if `encryption` has a named key that is
+// missing or disabled. A named key is one of the cluster's master keys.
 S3Result<> check_master(const meta::View& view, const proto::Encryption& encryption);
 
 enum class KeyUse { kEncrypt, kDecrypt };
-// AccessDenied if a policy denies the caller this use of the named key of the object `key`.
+// Fails with AccessDenied if a policy denies the caller this use of the named key of the object
+// `key`.
 S3Result<> authorize_key_use(const BucketAccess& access, std::string_view key,
                              const proto::Encryption& encryption, KeyUse use);
 // Calls authorize_key_use(), then check_master().
@@ -86,10 +88,11 @@ S3Result<proto::Encryption> encryption_of(const meta::View& view, const proto::V
 void add_encryption_headers(Reply& reply, const RequestHead& head,
                             const proto::Encryption& encryption, std::string_view region);
 
-// Letters, digits and :/_.- as in AWS, not too many, with a name at the end. Pure.
+// Whether `text` is a well-formed KMS key id: letters, digits and :/_.- as in AWS, of bounded
+// length, with a name at the end. Pure.
 bool is_key_id(std::string_view text);
-// The name in the key ring that a KMS key id means: NAME, alias/NAME, or an ARN that ends like
-// this. Empty: the cluster's own key, which is called aws/s3. Pure.
+// Returns the name of the master key that a KMS key id means. The id is NAME, alias/NAME, or an ARN
+// that ends like this. The result is empty for the cluster's own key, which is called aws/s3. Pure.
 std::string_view master_of(std::string_view key_id);
 // Returns the key's spelling in policy conditions. Pure.
 std::string key_in_policies(std::string_view key_id);

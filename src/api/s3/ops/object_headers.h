@@ -13,14 +13,15 @@
 
 namespace hamster::s3::ops {
 
-// From the headers of PutObject, CreateMultipartUpload, PostObject or a REPLACE copy. Refuses
+// Parses the headers of PutObject, CreateMultipartUpload, PostObject or a REPLACE copy. Rejects
 // metadata beyond 2 KiB, bad tags, an unknown storage class, and control characters (form fields
 // may hold line breaks; a stored one would split a later response).
 S3Result<proto::ObjectHeaders> parse_object_headers(const RequestHead& head);
-// Only a name: all classes are stored alike.
+// Returns the storage class. It is only a name: all classes are stored alike.
 std::string_view storage_class_of(const proto::ObjectHeaders& headers);
 
-// response-content-type and its kin of GET and HEAD; views into the query.
+// The response-* parameters of GET and HEAD, which override stored headers. They point into the
+// query.
 struct ResponseOverrides {
     std::optional<std::string_view> content_type;
     std::optional<std::string_view> content_language;
@@ -29,17 +30,17 @@ struct ResponseOverrides {
     std::optional<std::string_view> content_disposition;
     std::optional<std::string_view> content_encoding;
 };
-// InvalidArgument when a value holds control characters.
+// Fails with InvalidArgument if a value holds control characters.
 S3Result<ResponseOverrides> response_overrides(const RequestHead& head);
 
-// The stored headers as response headers.
+// Adds the stored headers to the response.
 void add_object_headers(Reply& reply, const proto::ObjectHeaders& headers,
                         const ResponseOverrides& overrides);
 
-// As Go's HTTP library writes it, and so MinIO: X-Amz-Meta-Color.
+// Returns a header's name as Go's HTTP library, and so MinIO, writes it: X-Amz-Meta-Color.
 std::string capitalized(std::string name);
 
-// Without the token aws-chunked, which belongs to the transfer and not to the object.
+// Removes the token aws-chunked, which belongs to the transfer and not to the object.
 std::string without_aws_chunked(std::string_view content_encoding);
 
 }  // namespace hamster::s3::ops

@@ -21,7 +21,7 @@ struct Owner {
 // everything in it belongs to the bucket's owner. Pure.
 const std::string& owner_in(const proto::Bucket& bucket, const std::string& writer);
 
-// `user_id` are the 16 bytes of a record. A user who is no longer there has no name.
+// Looks up the owner for a stored user id of 16 bytes. A deleted user has no name.
 S3Result<Owner> owner_named(const meta::View& view, std::string_view user_id);
 // The owners of one listing: rows are many and owners few, so each is looked up once. The view
 // outlives it.
@@ -35,7 +35,7 @@ class OwnerNames {
     const meta::View* view_;
     std::map<std::string, Owner> known_;
 };
-// <Owner><ID/><DisplayName/></Owner>, or under another name (Initiator, Grantee's inside).
+// Writes the ID and DisplayName inside `element`, such as Owner or Initiator.
 void write_owner(XmlWriter& xml, std::string_view element, const Owner& owner);
 
 }  // namespace hamster::s3::ops

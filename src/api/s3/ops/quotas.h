@@ -1,7 +1,7 @@
 // Rejects a write that would exceed the quota of its bucket or of the bucket's owner
 // (QuotaExceeded), before its body is read or copied. These checks only save work: quotas are
-// enforced when the command is applied (meta/apply/apply_quota.cc). In a cluster without quotas
-// they read nothing.
+// enforced when the state machine applies the committed command (meta/apply/apply_quota.cc). In a
+// cluster without quotas they read nothing.
 #pragma once
 
 #include <cstdint>

@@ -17,14 +17,15 @@ struct RangePlan {
     objects::ByteRange range;
 };
 
-// Absent, malformed or multiple ranges give the whole body. InvalidRange (416, with Content-Range:
-// bytes */size) when no byte of the body is meant.
+// An absent or malformed header, or one with several ranges, gives the whole body. Fails with
+// InvalidRange (416, with Content-Range: bytes */size) if the range has no byte of the body.
 S3Result<RangePlan> plan_range(std::optional<std::string_view> header, std::uint64_t size);
 
-// "bytes first-last/size"
+// Returns the value of Content-Range: "bytes first-last/size".
 std::string content_range(const objects::ByteRange& range, std::uint64_t size);
 
-// x-amz-copy-source-range: bytes=first-last, both within the source. Absent: the whole source.
+// Parses x-amz-copy-source-range: bytes=first-last, both within the source. Without the header,
+// returns the whole source.
 S3Result<objects::ByteRange> plan_copy_range(std::optional<std::string_view> header,
                                              std::uint64_t size);
 

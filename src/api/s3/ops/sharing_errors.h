@@ -19,7 +19,7 @@ std::unexpected<S3Error> refuse_public_acl(const BucketAccess& access);
 // The bucket has ACLs disabled.
 std::unexpected<S3Error> refuse_any_acl(const BucketAccess& access);
 
-// The same for the ACL of a bucket that is to be made.
+// These two reject the ACL of a CreateBucket request: a public one, or any while ACLs are disabled.
 std::unexpected<S3Error> refuse_public_acl_of_new(const meta::View& view,
                                                   const std::string& bucket);
 std::unexpected<S3Error> refuse_any_acl_of_new();

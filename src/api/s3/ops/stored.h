@@ -1,7 +1,7 @@
-// The two steps of writing an object or a part: store its body as a blob, then commit the metadata
-// command that refers to the blob. The body is verified and durable before the command is proposed,
-// and invisible until the command is applied. PutObject, UploadPart, the copies and incoming
-// replicas share this code.
+// The two steps of writing an object or a part: store its body as a *blob* (the immutable stored
+// bytes of one object or part), then commit the metadata command that refers to the blob. The body
+// is verified and durable before the command is proposed, and invisible until the state machine has
+// applied the command. PutObject, UploadPart, the copies and incoming replicas share this code.
 #pragma once
 
 #include <cstdint>
@@ -23,12 +23,12 @@ struct Stored {
     std::string md5;  // 16 bytes
     proto::Checksum checksum;
 };
-// The part (number 0: a plain object's only one) that these bytes make.
+// Returns the record of the part that these bytes make. A plain object has one part, number 0.
 proto::Part part_of(const Stored& stored, std::uint32_t number);
-// Hex of the MD5.
+// Returns the MD5 in hex.
 std::string etag_of(const Stored& stored);
 
-// EntityTooLarge beyond S3's 5 GiB for one PUT or part. Pure.
+// Fails with EntityTooLarge beyond S3's limit of 5 GiB for one PUT or part. Pure.
 S3Result<> check_put_size(std::uint64_t size);
 // Checks what can be rejected before a byte is read: a full disk, a missing or excessive length.
 S3Result<> check_before_body(const Context& context, const RequestBody& body);
@@ -49,8 +49,9 @@ runtime::Task<S3Result<Stored>> store_copy(const BucketAccess* target, const Cop
                                            proto::ChecksumAlgorithm algorithm,
                                            std::optional<keys::SealingKey> sealing_key);
 
-inline constexpr int kMaxLayoutRetries =
-    4;  // retries for one body, while the layout keeps changing
+// The most retries for one body, while the *layout* (the map of shard positions to disks) keeps
+// changing.
+inline constexpr int kMaxLayoutRetries = 4;
 
 // Like commit(), for a command that refers to `body` (null: to none). If the cluster's layout has
 // changed since the body was stored, its shards are moved, and the command is proposed again as a
@@ -58,7 +59,8 @@ inline constexpr int kMaxLayoutRetries =
 // be discarded.
 runtime::Task<S3Result<Committed>> commit_body(Context* context, const VerifiedRequest* request,
                                                proto::Command command, objects::StoredBody* body);
-// The same without a client request. The command's `caller` field must be set.
+// Commits likewise, but without a client request. `group` is the Raft group of the metadata. The
+// command's `caller` field must be set.
 runtime::Task<S3Result<Committed>> commit_body(Context* context, meta::Group* group,
                                                proto::Command command, objects::StoredBody* body);
 

@@ -24,14 +24,16 @@ inline constexpr std::array kTaggingXml = {
     XmlRule{"Tag", "Key Value"},
 };
 
-// x-amz-tagging: a URL query. InvalidArgument when malformed, InvalidTag by the rules.
+// Parses x-amz-tagging, a URL query. Fails with InvalidArgument if it is malformed, or as
+// check_tags() does.
 S3Result<Tags> parse_tag_header(std::string_view header);
-// <Tagging><TagSet><Tag>...; MalformedXML, InvalidTag.
+// Parses <Tagging> with at most `limit` tags. Fails with MalformedXML or InvalidTag.
 S3Result<Tags> parse_tag_xml(std::string_view body, std::size_t limit);
-// The same of <TagSet>.
+// Parses a <TagSet> element by the same rules.
 S3Result<Tags> parse_tag_set(const XmlElement& set, std::size_t limit);
 std::string render_tags(const Tags& tags);
-// At most `limit`, keys unique, 1..128 and 0..256 characters of the allowed set.
+// Fails with InvalidTag unless there are at most `limit` tags with unique keys, and keys have
+// 1..128 and values 0..256 characters of the allowed set. No key may begin with "aws:".
 S3Result<> check_tags(const Tags& tags, std::size_t limit);
 
 }  // namespace hamster::s3::ops

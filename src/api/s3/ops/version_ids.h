@@ -16,17 +16,17 @@
 
 namespace hamster::s3::ops {
 
-// `id` are the 16 bytes of a record; empty counts as zero.
+// Returns the text of a stored id of 16 bytes. An empty `id` counts as zero.
 std::string version_text(std::string_view id);
 // Returns the id that clients see.
 std::string shown_version(const proto::Version& version);
-// The same for an Answer, a Current or a FeedRecord.
+// Returns the id that clients see for a proto::Answer, proto::Current or proto::FeedRecord.
 template <class Row>
 std::string shown_version(const Row& row) {
     return row.origin_version().empty() ? version_text(row.version_id()) : row.origin_version();
 }
-// The same for a row that has only Hamster's own `id`, which is shown if the version no longer
-// exists.
+// Looks up the id that clients see, for a row that has only Hamster's own `id`. That one is shown
+// if the version no longer exists.
 std::string shown_version(const meta::View& view, std::string_view bucket_id, std::string_view key,
                           std::string_view id);
 
@@ -38,12 +38,14 @@ bool can_be_in(const proto::Bucket& bucket, std::string_view text);
 // Fails with InvalidArgument unless can_be_in() holds for ?versionId=.
 S3Result<> check_requested_version(const RequestHead& head, const proto::Bucket& bucket);
 
-// ?versionId=; nullopt when absent, InvalidArgument when it is no version id.
+// Parses ?versionId=. Returns nullopt if it is absent; fails with InvalidArgument if it is no
+// version id.
 S3Result<std::optional<base::VersionId>> requested_version(const RequestHead& head);
 
-// x-amz-version-id of what was written, unless it is the null version.
+// Adds x-amz-version-id for a version that was written, unless it is the null version.
 void add_version_header(Reply& reply, std::string_view id);
-// The same for a read. In a bucket that has or had versioning, the null version is shown too.
+// These two add it for a read. In a bucket that has or had versioning, the null version is shown
+// too.
 void add_version_header(Reply& reply, std::string_view id, const proto::Bucket& bucket);
 void add_version_header(Reply& reply, const proto::Version& version, const proto::Bucket& bucket);
 

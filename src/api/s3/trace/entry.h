@@ -25,6 +25,7 @@ class TraceEntry {
     void note_head(const RequestHead& head);
     void note_address(const RequestHead& head, const Address& address);
     void note_form(const FormFields& fields);
+    // Notes the access key that the request names, before its signature is verified.
     void note_claim(std::string_view access_key_id) { claimed_key_ = access_key_id; }
     void note_identity(const Identity& who);
     void note_request(const VerifiedRequest& request);
@@ -33,7 +34,8 @@ class TraceEntry {
     // Only the first reason is kept, because it is nearest to the decision. Null is ignored.
     void note_reason(SharedReason reason);
     void note_reply(const Reply& reply);
-    // For what is only noise: health checks, the files of the console, the trace itself.
+    // Keeps the request out of the trace. For health checks, the files of the console, and the
+    // trace itself.
     void hide() { is_hidden_ = true; }
 
     // Adds the entry to the trace. Call once.

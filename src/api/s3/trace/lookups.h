@@ -10,8 +10,8 @@
 
 namespace hamster::s3 {
 
-// Names the key and its user, but only if there is such a key: anything else may be a secret in the
-// wrong field.
+// Adds the access key `id` and its user to `request`, but only if there is such a key: anything
+// else may be a secret in the wrong field.
 Result<void> name_claimed_key(const Context& context, const std::string& id, TraceRecord* request);
 
 // These two return whole sentences.

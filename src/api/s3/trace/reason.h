@@ -16,7 +16,7 @@ class AccessCheck;
 
 struct Reason {
     std::string text = {};  // whole sentences
-    // The rest only if a permission was lacking.
+    // The other fields are set only if a permission was lacking.
     std::string action = {};
     std::string resource = {};
     // The statement that the text names, if it names one.
@@ -37,11 +37,12 @@ SharedReason reason_of(const S3Error& error);
 // For an error of IAM, STS or the console that has no reason attached.
 SharedReason reason_of_fault(std::string_view code, int status, std::string_view message);
 
-// Each is always the same object. The trace adds what the metadata says of the key or the version.
+// The reasons for a rejection by Object Lock, and for an access key that cannot be used. Each is
+// always the same object. The trace adds what the metadata says of the version or the key.
 const SharedReason& reason_of_lock();
 const SharedReason& reason_of_unusable_key();
 
-// Valid UTF-8 of a bounded length, as base::redact_credentials() leaves it.
+// Returns `text` as valid UTF-8 of a bounded length, with credentials redacted.
 std::string fit_for_trace(std::string_view text);
 
 }  // namespace hamster::s3

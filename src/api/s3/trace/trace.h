@@ -64,7 +64,8 @@ struct TraceFilter {
 
 // How far a watcher has read at one node.
 struct WatchCursor {
-    std::uint64_t run = 0;  // new whenever the node starts the watch; 0: nothing read yet
+    std::uint64_t run = 0;  // a random id, new whenever the node starts the watch; 0: nothing read
+    // The sequence number of the first request that the watcher has not got yet.
     std::uint64_t next = 0;
 };
 
@@ -72,9 +73,12 @@ class Trace {
   public:
     struct PollResult {
         std::vector<std::shared_ptr<const TraceRecord>> requests = {};  // the oldest first
+        // The cursor to pass to the next read().
         WatchCursor place = {};
+        // How many requests the full buffer dropped before they were read.
         std::uint64_t dropped = 0;
-        bool was_interrupted = false;  // nothing was kept for a while
+        // the watch had ended since the last read, so requests may be missing
+        bool was_interrupted = false;
     };
     using KeyTest = std::function<bool(std::string_view access_key_id)>;
 

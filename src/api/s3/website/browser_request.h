@@ -22,7 +22,7 @@ S3Result<Address> address_of_page(const RequestHead& head, const Settings& setti
 // reveals no private buckets.
 std::unexpected<S3Error> no_site();
 
-// As error_reply(), in HTML.
+// Renders an error as an HTML page. `resource` is the path as sent.
 [[gnu::cold]] Reply error_page(const S3Error& error, std::string_view resource,
                                std::string_view request_id, bool is_head);
 

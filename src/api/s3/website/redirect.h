@@ -11,12 +11,12 @@
 
 namespace hamster::s3::website {
 
-// To a URL, or to a path of this site if `target` begins with a slash.
+// Redirects to a URL, or to a path of this site if `target` begins with a slash.
 Reply redirect_to(int status, std::string_view target);
-// From `a` to `a/`.
+// Redirects from `a` to `a/`.
 Reply redirect_to_folder(const VerifiedRequest& request);
-// Applies the first routing rule that matches. `error` is the HTTP status of a failed read, or 0
-// before the read.
+// Applies the first routing rule that matches; returns nullopt if none does. `error` is the HTTP
+// status of a failed read, or 0 before the read.
 std::optional<Reply> redirect_by_rules(const proto::Website& site, const VerifiedRequest& request,
                                        const Settings& settings, int error);
 

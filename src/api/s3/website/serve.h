@@ -14,7 +14,7 @@ namespace hamster::s3::website {
 runtime::Task<S3Result<Reply>> serve_page(Context* context, const VerifiedRequest* request,
                                           RequestBody* body);
 
-// As answer_preflight(), if the bucket is a website.
+// Responds to a CORS preflight request (s3/front/cross_origin.h), if the bucket is a website.
 runtime::Task<S3Result<Reply>> serve_preflight(Context* context, Address address,
                                                CorsRequest question);
 

@@ -27,12 +27,12 @@ class AwsChunks {
     // consumed.
     S3Result<std::size_t> framing(std::string_view input);
     [[nodiscard]] std::uint64_t payload_left() const { return left_; }
-    // `bytes` of payload have been taken, no more than payload_left().
+    // Reports payload that the caller has consumed, no more than payload_left() bytes.
     void took_payload(base::Bytes bytes);
     // The last chunk, its signature, the trailers and theirs have been found right, and the
     // payload had the announced length.
     [[nodiscard]] bool is_done() const { return state_ == State::kDone; }
-    // Names lower case, exactly the announced ones.
+    // Returns exactly the announced trailers, with their names in lower case.
     [[nodiscard]] const std::vector<std::pair<std::string, std::string>>& trailers() const {
         return trailers_;
     }
@@ -46,7 +46,7 @@ class AwsChunks {
     S3Result<> finish();
 
     PayloadMode mode_;
-    ChunkSeed seed_;                      // signature: of the chunk before
+    ChunkSeed seed_;                      // its `signature` is that of the previous chunk
     std::vector<std::string> announced_;  // trailers
     std::uint64_t decoded_left_;          // payload bytes still to come
     State state_ = State::kHeader;

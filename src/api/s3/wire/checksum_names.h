@@ -24,7 +24,7 @@ std::string_view algorithm_name(ChecksumAlgorithm algorithm);             // "CR
 std::string_view checksum_element(ChecksumAlgorithm algorithm);           // "ChecksumCRC32"
 std::string_view checksum_header(ChecksumAlgorithm algorithm);            // "x-amz-checksum-crc32"
 std::optional<ChecksumAlgorithm> parse_algorithm(std::string_view name);  // any case
-// Of any but NONE.
+// For these two, `algorithm` must not be NONE.
 crypto::DigestKind digest_kind(ChecksumAlgorithm algorithm);
 std::size_t checksum_bytes(ChecksumAlgorithm algorithm);  // of the raw value
 

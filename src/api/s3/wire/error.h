@@ -82,7 +82,7 @@ enum class ErrorCode : std::uint8_t {
     kUnsignedTrailer,
     kNoSuchTagSet,
     kAccessControlListNotSupported,
-    kBadRequest,  // not HTTP, or not as we insist on it
+    kBadRequest,  // the request is not valid HTTP, or breaks the parser's stricter rules
     kInvalidToken,
     kAccessForbidden,
     kMaxPostPreDataLengthExceeded,
@@ -132,9 +132,10 @@ using S3Result = std::expected<T, S3Error>;
 
 // Marked cold, so that the compiler moves error paths out of the hot code.
 [[gnu::cold]] std::unexpected<S3Error> refuse(ErrorCode code, std::string message = {});
-// Our own failures as S3 sees them: kNoSpace -> InsufficientStorage, kUnavailable -> SlowDown or
-// ServiceUnavailable, kTimeout/kClosed -> RequestTimeout/IncompleteBody, the rest InternalError
-// (logged with its context, which never reaches the client).
+// Maps a failure of the node to an S3 error. kNoSpace becomes InsufficientStorage, kUnavailable
+// SlowDown or ServiceUnavailable, kTimeout RequestTimeout, and kClosed IncompleteBody. An
+// unexpected failure becomes InternalError, and is logged with its context, which never reaches the
+// client.
 [[gnu::cold]] S3Error from_error(const Error& error);
 
 }  // namespace hamster::s3

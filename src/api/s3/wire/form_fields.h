@@ -16,17 +16,18 @@
 
 namespace hamster::s3 {
 
-// In the order sent, the file left out; names lower case, each once.
+// The fields of a form in the order sent, without the file. Names are in lower case, and unique.
 using FormFields = std::vector<std::pair<std::string, std::string>>;
 
 inline constexpr std::size_t kMaxFormBytes = 64 * 1024;  // before the file, and after it; S3: 20 KB
 
 std::optional<std::string_view> field_of(const FormFields& fields, std::string_view name);
 
-// The signature that the fields carry, of version 4 or 2; nullopt when there is none and no policy.
-// AccessDenied when the head carries another authentication or x-amz-* headers, which no policy
-// covers; InvalidArgument when a part of it is missing.
+// The unverified signature that a form carries, of Version 4 or 2.
 using FormClaim = std::variant<ParsedSignature, ParsedSignatureV2>;
+// Returns nullopt if the form has neither a signature nor a policy. Fails with AccessDenied if the
+// head carries another authentication or x-amz-* headers, which no policy covers; and with
+// InvalidArgument if a part of the signature is missing.
 S3Result<std::optional<FormClaim>> claim_of_form(const RequestHead& head, const FormFields& fields);
 // Returns the InvalidArgument error for a missing field.
 std::unexpected<S3Error> missing_field(std::string name);
@@ -34,8 +35,8 @@ std::unexpected<S3Error> missing_field(std::string name);
 // True for the policy and the fields that sign it. A policy cannot have conditions on those.
 bool is_signing_field(std::string_view name);
 
-// ${filename} in any field becomes the name of the uploaded file, when that has one.
-// MaxPostPreDataLengthExceededError when that makes them longer than kMaxFormBytes.
+// Replaces ${filename} in any field by the name of the uploaded file, if that has one. Fails with
+// MaxPostPreDataLengthExceededError if the fields become longer than kMaxFormBytes.
 S3Result<> substitute_file_name(FormFields& fields, std::string_view file_name);
 
 // A head whose headers are the form's fields (acl -> x-amz-acl, tagging XML -> x-amz-tagging), so

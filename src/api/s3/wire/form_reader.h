@@ -21,7 +21,8 @@ class FormReader final : public ByteSource {
   public:
     FormReader(ByteSource* below, std::string boundary);
 
-    // Reads up to the first byte of the file. MalformedPOSTRequest, InvalidArgument.
+    // Reads up to the first byte of the file. Fails with MalformedPOSTRequest or InvalidArgument if
+    // the form is malformed.
     runtime::Task<S3Result<>> read_fields();
     [[nodiscard]] const FormFields& fields() const { return fields_; }
     [[nodiscard]] const std::string& file_name() const { return file_name_; }
@@ -33,10 +34,13 @@ class FormReader final : public ByteSource {
         std::string name;
         std::string file_name;
     };
+    // Reads more input into `buffer_`. The end of the input is an error.
     runtime::Task<S3Result<>> more();
     runtime::Task<S3Result<std::string>> read_until(std::string mark);
+    // Whether the boundary that was just read is the closing one.
     runtime::Task<S3Result<bool>> is_at_end();
     runtime::Task<S3Result<>> read_closing();
+    // Returns how many bytes at the start of `held` certainly belong to the file.
     [[nodiscard]] std::size_t find_end(std::string_view held) const;
     static S3Result<PartHeader> parse_part_header(std::string_view text);
 

@@ -62,9 +62,10 @@ class HttpBody final : public ByteSource {
     // The client asked for 100-continue and got none, for there is no body to wait for.
     [[nodiscard]] bool owes_continue() const { return awaits_continue_ && is_done(); }
     runtime::Task<S3Result<>> send_continue();
+    // Whether a read has failed, so that the connection cannot be used further.
     [[nodiscard]] bool is_broken() const { return broken_; }
     [[nodiscard]] std::uint64_t bytes_read() const { return bytes_read_; }
-    // At most; exact unless chunked.
+    // Returns the bytes still to be read; UINT64_MAX for a chunked body.
     [[nodiscard]] std::uint64_t bytes_left() const { return chunked_ ? UINT64_MAX : left_; }
 
   private:
@@ -90,6 +91,7 @@ class HttpBody final : public ByteSource {
     // body, the latter are counted only as they are consumed, because it is not known before how
     // many belong to it.
     std::uint64_t bytes_read_;
+    // Of a chunked body: the bytes that came with the head and are not in `bytes_read_` yet.
     std::uint64_t uncounted_;
     runtime::Micros waited_{0};
 };

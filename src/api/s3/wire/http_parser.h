@@ -27,7 +27,7 @@ struct ParsedHead {
 // once in the result. Without `reads_query` the head has no parameters, whatever `raw_query` holds.
 S3Result<std::optional<ParsedHead>> parse_head(std::string_view buffered, bool reads_query = true);
 
-// a=b&c=d, as a query or a form has it; added to `out`. InvalidURI.
+// Parses a=b&c=d, as in a query or a form, and appends to `out`. Fails with InvalidURI.
 S3Result<> parse_params(std::string_view rest, std::vector<QueryParam>* out);
 
 }  // namespace hamster::s3

@@ -39,8 +39,8 @@ inline constexpr std::uint64_t kUnknownLength = UINT64_MAX;
 
 struct Identity;
 
-// A body without a fixed end, such as a stream of events. The Session polls it, and holds no slot
-// of the limiter meanwhile.
+// A body without a fixed end, such as a stream of events. The Session polls it, and the request
+// does not count against the node's concurrency limit meanwhile.
 class EndlessBody {
   public:
     struct Piece {

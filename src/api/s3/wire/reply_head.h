@@ -17,7 +17,7 @@ struct ReplyFraming {
     bool close = false;           // Connection: close
     bool ends_by_close = false;   // with `close`: no Content-Length
     bool keep_alive_1_0 = false;  // HTTP/1.0 client that asked to keep the connection
-    // Without `X-Content-Type-Options: nosniff`. A website is meant to run its stored scripts, and
+    // Omits `X-Content-Type-Options: nosniff`. A website is meant to run its stored scripts, and
     // browsers refuse one without a type if they get that header.
     bool allows_sniffing = false;
 };

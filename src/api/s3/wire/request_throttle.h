@@ -21,14 +21,16 @@ class RequestThrottle {
 
     // Returns how many of `bytes` to transfer at once: few under a low rate limit.
     [[nodiscard]] virtual std::size_t at_once(std::size_t bytes) const = 0;
+    // Reports bytes that have been transferred.
     virtual void count(std::uint64_t bytes) = 0;
     // Whether pause() must come before more bytes move, of which at most `left` are to come.
     [[nodiscard]] virtual bool must_pause(std::uint64_t left) const = 0;
-    // Waits for the user's rate limit, and for the request's next turn in the limiter.
+    // Waits for the user's rate limit, and for the request's next turn in the node's concurrency
+    // limiter: a large transfer queues there again at intervals.
     virtual runtime::Task<void> pause() = 0;
 
     // Reports that a read will send `bytes`. Returns false if that makes it a large read and the
-    // limiter has no slot for one. Then call wait_as_large_read(), and take a new view of the
+    // limiter cannot admit one now. Then call wait_as_large_read(), and take a new snapshot of the
     // metadata.
     [[nodiscard]] virtual bool may_read(std::uint64_t bytes) = 0;
     // Fails with SlowDown. After a success, may_read() is true.

@@ -21,7 +21,7 @@ inline constexpr std::string_view kS3Namespace = "http://s3.amazonaws.com/doc/20
 // character; it becomes &#xN; as in AWS's responses.
 void append_xml_escaped(std::string& out, std::string_view text);
 
-// Whole seconds, as the Last-Modified header has them: clients compare the two.
+// Formats a time in whole seconds, as the Last-Modified header has them: clients compare the two.
 std::string xml_time(std::uint64_t unix_ms);
 
 class XmlWriter {
@@ -30,9 +30,10 @@ class XmlWriter {
     explicit XmlWriter(std::size_t reserve = 1024);
     // Names must be literals (they are kept until closed).
     void open(std::string_view name);
-    // With xmlns of S3; for the root.
+    // Opens the root element, with S3's namespace.
     void open_root(std::string_view name);
-    // `attributes` verbatim, already escaped: xmlns:xsi="..." xsi:type="..."
+    // Opens an element with `attributes`, which must be escaped already: xmlns:xsi="..."
+    // xsi:type="..."
     void open_with(std::string_view name, std::string_view attributes);
     void close();
     void element(std::string_view name, std::string_view value);
@@ -87,7 +88,7 @@ struct XmlRule {
     std::string_view children;
 };
 
-// The root element. Its rule is the first one.
+// Parses a document and returns its root element, whose rule is the first of `rules`.
 S3Result<XmlElement> parse_xml(std::string_view text, std::span<const XmlRule> rules);
 
 }  // namespace hamster::s3

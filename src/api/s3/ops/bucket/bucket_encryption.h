@@ -20,8 +20,8 @@ runtime::Task<S3Result<Reply>> delete_bucket_encryption(Context* context,
                                                         const VerifiedRequest* request,
                                                         RequestBody* body);
 
-// <ServerSideEncryptionConfiguration>. MalformedXML, KMS.NotFoundException for a malformed id.
-// Pure.
+// Parses <ServerSideEncryptionConfiguration>. Fails with MalformedXML, or with
+// KMS.NotFoundException for a malformed key id. Pure.
 S3Result<proto::Encryption> parse_bucket_encryption(std::string_view xml);
 
 }  // namespace hamster::s3::ops

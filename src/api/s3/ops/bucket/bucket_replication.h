@@ -1,6 +1,6 @@
 // The S3 handlers of GET, PUT and DELETE /bucket?replication: the rules that say which versions are
 // copied to which *remote*, another S3 store that an administrator has registered by name. These
-// handlers only store the rules; the module `transfer` does the copying.
+// handlers only store the rules; the module `replication` does the copying.
 #pragma once
 
 #include "s3/front/context.h"

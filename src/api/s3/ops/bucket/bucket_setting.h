@@ -13,7 +13,8 @@
 
 namespace hamster::s3::ops {
 
-// Of a body that configures something outside the table of settings, such as versioning.
+// The size limit of a request body that configures something outside the table of settings
+// (meta/view/bucket_settings.cc), such as versioning.
 inline constexpr std::size_t kMaxSettingBytes = 64ULL << 10;
 
 // Returns the setting, or fails with the code `missing` if it is not set.
@@ -21,18 +22,18 @@ runtime::Task<S3Result<proto::BucketSetting>> read_setting(Context* context,
                                                            const VerifiedRequest* request,
                                                            proto::BucketSetting::SettingCase kind,
                                                            ErrorCode missing);
-// The body of a PUT, read only when the request is allowed. MissingRequestBodyError when empty.
+// Authorizes a PUT, then reads its body. Fails with MissingRequestBodyError if that is empty.
 runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body,
                                                        std::size_t limit = kMaxSettingBytes);
-// The same, with the limit that the table of settings has for `kind`.
+// Reads the body likewise, up to the limit that the table of settings has for `kind`.
 runtime::Task<S3Result<std::string>> read_setting_body(Context* context,
                                                        const VerifiedRequest* request,
                                                        RequestBody* body,
                                                        proto::BucketSetting::SettingCase kind);
-// Commits `setting`, or removes it if that is nullopt, and responds with `status`. `sent` is as in
-// Question.
+// Commits `setting`, or removes it if that is nullopt, and responds with `status`. `sent` holds the
+// condition keys that the body supplies, or is null.
 runtime::Task<S3Result<Reply>> write_setting(Context* context, const VerifiedRequest* request,
                                              proto::BucketSetting::SettingCase kind,
                                              std::optional<proto::BucketSetting> setting,

@@ -19,7 +19,8 @@ runtime::Task<S3Result<Reply>> delete_bucket_website(Context* context,
                                                      const VerifiedRequest* request,
                                                      RequestBody* body);
 
-// <WebsiteConfiguration>. MalformedXML, InvalidArgument, InvalidRequest. Pure, like the next two.
+// Parses <WebsiteConfiguration>. Fails with MalformedXML, InvalidArgument or InvalidRequest. Pure,
+// like the next two.
 S3Result<proto::Website> parse_website(std::string_view body);
 std::string render_website(const proto::Website& website);
 // Validates a setting that did not come from parse_website(), by the same rules.

@@ -1,6 +1,6 @@
 // The S3 handler of DeleteBucket (DELETE /bucket). It fails with BucketNotEmpty while the bucket
-// has any versions, even with MinIO's x-minio-force-delete. That is decided when the command is
-// applied.
+// has any versions, even with MinIO's x-minio-force-delete. That is decided when the metadata's
+// state machine applies the committed command.
 #pragma once
 
 #include "s3/front/context.h"

@@ -28,8 +28,9 @@ inline constexpr std::array kLifecycleXml = {
     XmlRule{"AbortIncompleteMultipartUpload", "DaysAfterInitiation"},
 };
 
-// Rules that name no id have none. MalformedXML, InvalidArgument, InvalidRequest; NotImplemented
-// for transitions, as all storage classes are stored alike.
+// Parses <LifecycleConfiguration>. A rule without an id is not given one. Fails with MalformedXML,
+// InvalidArgument or InvalidRequest; and with NotImplemented for transitions, as all storage
+// classes are stored alike.
 S3Result<proto::Lifecycle> parse_lifecycle(std::string_view xml);
 std::string render_lifecycle(const proto::Lifecycle& lifecycle);
 

@@ -19,7 +19,7 @@ runtime::Task<S3Result<Reply>> delete_public_access_block(Context* context,
                                                           const VerifiedRequest* request,
                                                           RequestBody* body);
 
-// <PublicAccessBlockConfiguration>; what it does not name is false. Pure.
+// Parses <PublicAccessBlockConfiguration>. A setting that it omits is false. Pure.
 S3Result<proto::PublicAccess> parse_public_access(std::string_view body);
 
 }  // namespace hamster::s3::ops

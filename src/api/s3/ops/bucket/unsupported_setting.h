@@ -27,21 +27,21 @@ struct Literal {
     std::array<char, N> chars{};
 };
 
-// The document <kRoot>kContent</kRoot>.
+// Responds with the document <kRoot>kContent</kRoot>.
 template <Literal kRoot, Literal kContent = "">
 runtime::Task<S3Result<Reply>> default_setting(Context* context, const VerifiedRequest* request,
                                                RequestBody*) {
     return answer_default(context, request, kRoot.view(), kContent.view());
 }
 
-// A list of configurations without an entry.
+// Responds with an empty list of configurations.
 template <Literal kRoot>
 runtime::Task<S3Result<Reply>> empty_setting_list(Context* context, const VerifiedRequest* request,
                                                   RequestBody*) {
     return answer_default(context, request, kRoot.view(), "<IsTruncated>false</IsTruncated>");
 }
 
-// The error that says that the bucket has no such setting.
+// Fails with `kMissing`, the error that says that the bucket has no such setting.
 template <ErrorCode kMissing>
 runtime::Task<S3Result<Reply>> no_setting(Context* context, const VerifiedRequest* request,
                                           RequestBody*) {

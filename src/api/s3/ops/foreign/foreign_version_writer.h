@@ -22,6 +22,7 @@ namespace hamster::s3::ops {
 
 struct ForeignVersion {
     std::string key = {};
+    // Its id, date, ETag and position in the store that it comes from.
     proto::Foreign foreign = {};
     // Only these fields are used: delete_marker, size, headers, retention, legal_hold, and the kind
     // and key_id of encryption. What was encrypted is encrypted here too: under the named key if
@@ -39,6 +40,7 @@ struct ForeignBody {
     // For a version that is encrypted with a client's key (SSE-C). The source then yields the
     // ciphertext, which is longer than `size`. Only its MD5 can be verified.
     proto::Seal seal = {};
+    // The expected MD5 of the ciphertext. `seal` is the record of the key that encrypts it.
     std::string sealed_md5 = {};
 };
 
@@ -76,14 +78,15 @@ class ForeignVersionWriter {
     void hash_in_batches() { md5s_ = std::make_shared<DigestBatcher>(&crypto::lane_kernel(false)); }
 
     // Updates the tags and locks of a version that exists here. Proposes nothing if they are
-    // unchanged and the version has no `as_of`. Also returns kMissing for an imported null version
-    // that is to be replaced.
+    // unchanged and the version has no `foreign.as_of` (when the sender read them). Returns
+    // kMissing if the version does not exist, or is an imported null version that is to be
+    // replaced.
     runtime::Task<S3Result<ForeignWriteResult>> follow(ForeignVersion version);
     // Stores a delete marker, or an object of at most 5 GiB that was no multipart upload. If the
     // version turns out to exist, acts like follow().
     runtime::Task<S3Result<ForeignWriteResult>> put(ForeignVersion version, ForeignBody body);
 
-    // The upload that an earlier attempt has begun for this version, or a new one.
+    // Returns the upload that an earlier attempt has begun for this version, or a new one.
     runtime::Task<S3Result<ForeignUpload>> begin(ForeignVersion version);
     // Returns the part as stored, with its MD5 and its checksum.
     runtime::Task<S3Result<proto::Part>> put_part(std::string key, std::string upload,

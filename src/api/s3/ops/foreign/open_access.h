@@ -13,10 +13,10 @@
 
 namespace hamster::s3::ops {
 
-// `policy` is empty if there is none. `acl` must not contain the owner's grants. Fails with
-// kInvalid if the policy cannot be parsed.
+// Returns the open access that a policy and an ACL give. `policy` is empty if there is none. `acl`
+// must not contain the owner's grants. Fails with kInvalid if the policy cannot be parsed.
 Result<proto::OpenAccess> open_access_in(std::string_view policy, const proto::Acl& acl);
-// The same for a local bucket, without what Block Public Access takes away.
+// Returns the open access of a local bucket, without what Block Public Access takes away.
 Result<proto::OpenAccess> open_access_of(const meta::View& view, const proto::Bucket& bucket);
 // Returns the effective grants of a version, except those to its owner.
 proto::Acl grants_of(const proto::Version& version, const proto::Bucket& bucket,

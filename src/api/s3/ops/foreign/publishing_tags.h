@@ -1,7 +1,7 @@
 // Decides whether a change of an object's tags could make the object public, under a bucket policy
 // with s3:ExistingObjectTag conditions. A second site (the read-only replica of another cluster)
-// checks this for replicated tags, because a change that could publish its copy needs its consent.
-// No I/O.
+// checks this for replicated tags, because it makes a change that could publish its copy only after
+// approving it (its *consent*). No I/O.
 #pragma once
 
 #include "access/policy.h"

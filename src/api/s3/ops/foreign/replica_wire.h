@@ -1,6 +1,6 @@
 // Constants and helpers of the replication protocol between two Hamster clusters, shared by the
-// sender (module `transfer`) and the receiver (replicas.h). A request is an S3 request to ?replica
-// whose body starts with a length-prefixed protobuf message; object data may follow. See
+// sender (module `replication`) and the receiver (replicas.h). A request is an S3 request to
+// ?replica whose body starts with a length-prefixed protobuf message; object data may follow. See
 // docs/formats/replicas.md.
 #pragma once
 

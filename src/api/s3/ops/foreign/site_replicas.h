@@ -13,8 +13,8 @@ namespace hamster::s3::ops {
 // Rejects a sender that this site's role excludes. `is_named`: the bucket's setting `replicas`
 // names the sender.
 S3Result<> check_sender_at_site(const BucketAccess& access, bool is_named);
-// Policies are not evaluated for such a sender: those of the bucket were written for the first
-// site's clients.
+// Whether the sender is this cluster's first site. Policies are not evaluated for such a sender:
+// those of the bucket were written for the first site's clients.
 S3Result<bool> is_from_first_site(const BucketAccess& access);
 // Fills in the fields of Foreign.site that only the receiver knows. Clears Foreign.site if the
 // sender is not the first site.

@@ -23,6 +23,7 @@ struct UploadListing {
     std::optional<base::UploadId> upload_marker;
     Position from;
     std::uint32_t limit = kMaxListed;
+    // Whether the request has encoding-type=url.
     bool url = false;
 };
 // An upload-id-marker without a key-marker is ignored, as AWS does. Pure.

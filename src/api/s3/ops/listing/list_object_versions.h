@@ -24,6 +24,7 @@ struct VersionListing {
     std::optional<base::VersionId> version_marker;
     Position from;
     std::uint32_t limit = kMaxListed;
+    // Whether the request has encoding-type=url.
     bool url = false;
     bool with_metadata = false;
 };

@@ -12,7 +12,8 @@ runtime::Task<S3Result<Reply>> list_objects(Context* context, const VerifiedRequ
                                             RequestBody* body);
 
 S3Result<ObjectListing> parse_list_v1(const RequestHead& head);  // pure
-// NextMarker only with a delimiter: without one clients go on from the last key.
+// Renders the response. It has NextMarker only with a delimiter: without one, clients go on from
+// the last key.
 std::string render_list_v1(const RequestHead& head, const std::string& bucket,
                            const ObjectListing& listing, const ObjectRows& rows);
 

@@ -13,7 +13,8 @@
 
 namespace hamster::s3::ops {
 
-// Pure.
+// Whether the request has metadata=true. Fails with InvalidArgument unless the value is true or
+// false. Pure.
 S3Result<bool> wants_metadata(const RequestHead& head);
 
 // Renders <UserMetadata> and <UserTags> for a version that is no delete marker. Fails with

@@ -15,7 +15,7 @@ namespace hamster::s3::ops {
 
 inline constexpr std::uint32_t kMaxListed = 1000;  // keys, versions, uploads or parts of one page
 
-// encoding-type: absent (false) or "url" (true); anything else is InvalidArgument.
+// Whether the request has encoding-type=url. Fails with InvalidArgument for any other value.
 S3Result<bool> wants_url_encoding(const RequestHead& head);
 
 // Form encoding as AWS does it in listings: letters, digits and - . _ * / stay, a space becomes +.
@@ -26,9 +26,9 @@ class ListingText {
   public:
     explicit ListingText(bool url) : url_(url) {}
     void element(XmlWriter& xml, std::string_view name, std::string_view value);
-    // The element, only if there is a value.
+    // Writes the element only if `value` is not empty.
     void optional_element(XmlWriter& xml, std::string_view name, std::string_view value);
-    // <CommonPrefixes><Prefix>
+    // Writes a <CommonPrefixes> element for each prefix.
     void common_prefixes(XmlWriter& xml, const std::vector<std::string>& prefixes);
     [[nodiscard]] bool url() const { return url_; }
 
@@ -49,8 +49,9 @@ std::string make_token(const Position& position);
 // Returns nullopt if it is not such a token.
 std::optional<Position> read_token(std::string_view token);
 
-// A key named by the client (marker, start-after, key-marker). One that lies inside a common
-// prefix goes on after that whole prefix, as the prefix has been listed before it.
+// Returns the position after a key that the client names (marker, start-after, key-marker). If the
+// key lies inside a common prefix, the listing goes on after that whole prefix, which has been
+// listed before it.
 Position position_after_key(std::string_view key, std::string_view prefix,
                             std::string_view delimiter);
 

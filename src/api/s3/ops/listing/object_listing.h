@@ -19,11 +19,12 @@ struct ObjectListing {
     std::string delimiter;
     Position from;
     std::uint32_t limit = kMaxListed;
+    // Whether the request has encoding-type=url.
     bool url = false;
     bool with_owner = false;
     bool with_metadata = false;
 };
-// prefix, delimiter, max-keys, encoding-type, metadata. Pure.
+// Parses prefix, delimiter, max-keys, encoding-type and metadata. Pure.
 S3Result<ObjectListing> parse_object_listing(const RequestHead& head);
 
 // The rendered rows of one page.
@@ -36,7 +37,8 @@ struct ObjectRows {
 runtime::Task<S3Result<ObjectRows>> render_objects(const BucketAccess* access,
                                                    const ObjectListing* listing);
 
-// One <Contents>. Pure; `owner` null: without. `metadata`: from listed_metadata().
+// Appends one <Contents> element. `current` is the listing's summary of the key's newest version. A
+// null `owner` is left out. `metadata` comes from listed_metadata(). Pure.
 void append_contents(std::string& out, std::string_view key, const proto::Current& current,
                      const Owner* owner, bool url, std::string_view metadata = {});
 

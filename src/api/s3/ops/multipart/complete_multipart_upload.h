@@ -23,7 +23,8 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
 // out of range. Pure.
 S3Result<std::vector<proto::CompletedPart>> parse_part_list(std::string_view body);
 
-// x-amz-checksum-<algorithm> and -type as claims about the whole object; x-amz-mp-object-size.
+// Parses the request's preconditions, and what it claims about the whole object:
+// x-amz-checksum-<algorithm>, x-amz-checksum-type and x-amz-mp-object-size.
 S3Result<proto::CompleteUpload> parse_complete_headers(const RequestHead& head);
 
 // Checks the request's checksums against how the upload was created. A COMPOSITE upload needs each

@@ -14,7 +14,7 @@ namespace hamster::s3::ops {
 // and similar headers are not checked: they describe the body of this request.
 S3Result<> check_repeated_headers(const BucketAccess& access, const VerifiedRequest& request,
                                   const proto::Upload& upload);
-// The same for the encryption headers alone. Pure.
+// Checks only the encryption headers against those of the upload. Pure.
 S3Result<> check_repeated_encryption(const RequestHead& head, const proto::Encryption& encryption);
 
 }  // namespace hamster::s3::ops

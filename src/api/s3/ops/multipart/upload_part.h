@@ -16,7 +16,8 @@ runtime::Task<S3Result<Reply>> upload_part(Context* context, const VerifiedReque
 // own checksum is verified, and the default is computed besides. Pure.
 S3Result<> check_part_checksum(const proto::Upload& upload, proto::ChecksumAlgorithm announced);
 
-// Returns the command that adds `part` to the upload. The caller adds the part's blob to it. Pure.
+// Returns the command that adds `part` to the upload, without committing it. The caller adds the
+// part's blob (its stored bytes) to it. Pure.
 proto::Command plan_part(const proto::Upload& upload, proto::Part part);
 
 }  // namespace hamster::s3::ops

@@ -11,8 +11,9 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> upload_part_copy(Context* context, const VerifiedRequest* request,
                                                 RequestBody* body);
 
-// True when the range is all of a source that is one blob with the checksum the upload needs: then
-// the part refers to that blob, and nothing is read. Pure.
+// Whether the range is all of a source that is one blob (the stored bytes of one object or part)
+// with the checksum that the upload needs. Then the part refers to that blob, and nothing is read.
+// Pure.
 bool can_share(const proto::Version& source, objects::ByteRange range,
                proto::ChecksumAlgorithm algorithm);
 

@@ -13,7 +13,7 @@ namespace hamster::s3::ops {
 // Parses ?uploadId=; fails with NoSuchUpload. Call it after opening the bucket, because
 // NoSuchBucket and AccessDenied take precedence. Pure.
 S3Result<base::UploadId> requested_upload(const RequestHead& head);
-// NoSuchUpload naming the id.
+// Returns a NoSuchUpload error that names the id.
 S3Error no_such_upload(std::string_view upload_id);
 S3Result<proto::Upload> find_upload(const BucketAccess& access, const std::string& key,
                                     const base::UploadId& id);

@@ -17,17 +17,18 @@ struct CopyRequest {
     bool replace_metadata = false;
     bool replace_tags = false;
     bool changes_nothing = false;  // onto itself, and no header asks for more
-    proto::ChecksumAlgorithm algorithm = proto::CHECKSUM_NONE;  // asked for
-    proto::ObjectHeaders headers;                               // that a REPLACE takes
+    proto::ChecksumAlgorithm algorithm = proto::CHECKSUM_NONE;  // that the request asks for
+    proto::ObjectHeaders headers;                               // used if a directive is REPLACE
     proto::Precondition precondition;
 };
-// InvalidArgument for unknown directives. Pure.
+// Parses those headers. Fails with InvalidArgument for an unknown directive. Pure.
 S3Result<CopyRequest> parse_copy(const RequestHead& head, bool onto_itself);
 
 // True when the source's bytes have to be read for what is asked. Pure.
 bool must_rewrite(const CopyRequest& copy, const proto::Version& source);
 
-// The new version by reference: parts, ETag and checksum are the source's. Pure.
+// Builds the new version of a copy that shares its source's blobs. Parts, ETag and checksum are the
+// source's. Pure.
 proto::Version plan_copy(const CopyRequest& copy, const proto::Version& source,
                          const std::string& owner);
 

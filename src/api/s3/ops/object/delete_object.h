@@ -16,7 +16,8 @@ runtime::Task<S3Result<Reply>> delete_object(Context* context, const VerifiedReq
 proto::Command plan_delete(const proto::Bucket& bucket, const std::string& key,
                            const std::optional<base::VersionId>& version,
                            proto::Precondition precondition, const VerifiedRequest& request);
-// Commits it. Nothing to delete is a success, unless an ETag was named (NoSuchKey).
+// Commits a command from plan_delete(). A missing object is a success, unless an ETag was named
+// (NoSuchKey).
 runtime::Task<S3Result<proto::Answer>> perform_delete(Context* context,
                                                       const VerifiedRequest* request,
                                                       proto::Command command);

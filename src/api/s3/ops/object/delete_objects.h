@@ -36,14 +36,14 @@ struct DeleteList {
     bool quiet = false;
     std::vector<ObjectToDelete> objects;
 };
-// MalformedXML for anything but <Delete> with 1..1000 well-formed objects. Pure.
+// Parses <Delete>. Fails with MalformedXML unless it has 1 to 1000 well-formed objects. Pure.
 S3Result<DeleteList> parse_delete_list(std::string_view body);
 
 struct DeleteOutcome {
     std::optional<S3Error> error;
     proto::Answer answer;
 };
-// <DeleteResult>; outcomes parallel to the list. Pure.
+// Renders <DeleteResult>. `outcomes` has one entry for each object of `list`, in order. Pure.
 std::string render_delete_result(const DeleteList& list,
                                  const std::vector<DeleteOutcome>& outcomes);
 

@@ -23,9 +23,9 @@ struct Attributes {
     std::uint32_t max_parts = kMaxListed;
     std::uint32_t part_marker = 0;
 };
-// x-amz-object-attributes and its companions. Pure.
+// Parses x-amz-object-attributes, and the headers that page through the parts. Pure.
 S3Result<Attributes> parse_attributes(const RequestHead& head);
-// Pure.
+// Renders the response. `outline` is the version's record, whose parts are loaded on demand. Pure.
 S3Result<std::string> render_attributes(const Attributes& wanted,
                                         const meta::VersionOutline& outline);
 

@@ -27,7 +27,7 @@ struct Locked {
     proto::Version version;
 };
 
-// The version that the request names, in a bucket that has object lock. `sent`: as in Question.
+// The version that the request names, in a bucket that has object lock. `sent`: as in AuthzRequest.
 runtime::Task<S3Result<Locked>> open_locked(Context* context, const VerifiedRequest* request,
                                             const SentFacts* sent = nullptr) {
     CO_TRY_ASSIGN(const auto id, requested_version(request->head()));

@@ -1,6 +1,6 @@
 // The S3 handlers of GET and PUT /bucket/key?retention and ?legal-hold: the Object Lock state of
 // one version. The bucket must have Object Lock enabled. Whether a lock may be changed is finally
-// decided when the command is applied.
+// decided when the metadata's state machine applies the committed command.
 #pragma once
 
 #include "s3/front/context.h"

@@ -13,8 +13,8 @@ namespace hamster::s3::ops {
 runtime::Task<S3Result<Reply>> post_object(Context* context, const VerifiedRequest* request,
                                            RequestBody* body);
 
-// 303 to success_action_redirect, or the status of success_action_status: 200, 201 with a
-// document, else 204. Pure.
+// Builds the response: 303 to success_action_redirect, or the status in success_action_status (200,
+// or 201 with a document), or else 204. Pure.
 Reply plan_post_reply(const RequestHead& head, const std::string& bucket, const std::string& key,
                       const PutOutcome& outcome);
 

@@ -23,7 +23,8 @@ struct PutOutcome {
 runtime::Task<S3Result<PutOutcome>> write_object(Context* context, const VerifiedRequest* request,
                                                  RequestBody* body);
 
-// The command that makes `stored` the newest version of the key. Pure.
+// Builds the command that makes `stored` the newest version of the key, without committing it.
+// Pure.
 proto::Command plan_put(const proto::Bucket& bucket, const std::string& key,
                         proto::Precondition precondition, proto::ObjectHeaders headers,
                         const Stored& stored);

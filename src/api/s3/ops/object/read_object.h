@@ -15,9 +15,10 @@
 
 namespace hamster::s3::ops {
 
-// NoSuchKey naming the key.
+// Returns a NoSuchKey error that names the key.
 S3Error no_such_key(const std::string& key);
 
+// Whether a read is of an object's tags, which changes the error for a delete marker.
 enum class ReadOf : std::uint8_t { kAny, kTags };
 
 // Finds the version `id`, or the newest, without loading its list of parts. Fails with NoSuchKey or
@@ -27,7 +28,7 @@ S3Result<meta::VersionOutline> find_outline(const BucketAccess& access, const st
                                             const std::optional<base::VersionId>& id,
                                             std::string_view method = "GET",
                                             ReadOf read_of = ReadOf::kAny);
-// The same, but returns only the version's main record.
+// Finds the version like find_outline(), but returns only its main record (its *head*).
 S3Result<proto::Version> find_head(const BucketAccess& access, const std::string& key,
                                    const std::optional<base::VersionId>& id,
                                    std::string_view method = "GET", ReadOf read_of = ReadOf::kAny);
@@ -37,17 +38,18 @@ struct ReadPlan {
     objects::ByteRange range;
     std::optional<meta::PartSpan> part;  // of a multipart object: the one that was asked for
     std::size_t part_count = 0;
+    // Whether to send x-amz-mp-parts-count.
     bool with_parts_count = false;
     bool with_checksum = false;   // of the part when there is one, else of the whole
     ResponseOverrides overrides;  // views into the request
 };
 
-// Conditions, partNumber, Range (If-Range) and response-*. NotModified, PreconditionFailed,
-// InvalidRange, InvalidPartNumber. Pure.
+// Decides what to send, from the conditions, partNumber, Range, If-Range and the response-*
+// parameters. Fails with NotModified, PreconditionFailed, InvalidRange or InvalidPartNumber. Pure.
 S3Result<ReadPlan> plan_read(const RequestHead& head, const meta::VersionOutline& outline,
                              std::uint64_t now_ms);
 
-// Status and headers; the caller adds the body. Pure.
+// Builds the status and headers of the response; the caller adds the body. Pure.
 Reply read_reply(const ReadPlan& plan, const proto::Version& version, const proto::Bucket& bucket);
 
 // Adds x-amz-replication-status, if the version is a replica or a replication rule selects it.
