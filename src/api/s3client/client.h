@@ -49,7 +49,7 @@ struct Call {
     // If false, it is never sent twice; for example a PUT that creates a new version each time.
     bool is_idempotent = true;
     runtime::Time deadline = runtime::Time::never();  // each step has Store::step_timeout anyway
-    std::size_t max_answer_bytes = 16U << 20U;        // of ask()
+    std::size_t max_answer_bytes = 16U << 20U;        // the limit of a response that ask() reads
     bool accepts_gzip = false;  // else Google and Cloudflare unpack what is stored with gzip
 };
 
@@ -60,7 +60,7 @@ class Client {
     // Sends the request and reads the whole response. Any status but 2xx is a Failure. If the store
     // reports that the bucket is in another region, the client remembers that and retries there.
     runtime::Task<Outcome<http::Answer>> ask(Call call);
-    // The same, but the caller reads the response's body as a stream.
+    // Sends the request like ask(), but the caller reads the response's body as a stream.
     runtime::Task<Outcome<http::Response>> open(Call call);
 
     // The store checks the body against its MD5 and its SHA-256.
@@ -68,7 +68,7 @@ class Client {
     // Returns the bucket's Object Lock configuration; nullopt if it has none.
     runtime::Task<Outcome<std::optional<proto::ObjectLock>>> lock_of(std::string bucket,
                                                                      runtime::Time deadline);
-    // As http::Client::abort().
+    // Makes all current and future requests fail. Requires http::ClientOptions::can_abort.
     void abort() { http_.abort(); }
 
     bool lists_as_google = false;  // the store lists like Google; set by list_versions()

@@ -28,13 +28,15 @@ struct ListedVersion {
     std::string etag = {};  // without quotes
     std::uint64_t size = 0;
     std::string storage_class = {};
-    // A second site (a Hamster replica) has moved it past versions that were made later.
+    // Set by a second site (the read-only replica of a Hamster cluster) if it has moved this
+    // version above versions that were made later.
     bool is_moved_up = false;
 };
+// Where a listing continues.
 struct ListPosition {
-    std::string key = {};      // without the others: after all versions of this key
-    std::string version = {};  // as the store has said it
-    std::string token = {};    // the same
+    std::string key = {};      // if the other two are empty: after all versions of this key
+    std::string version = {};  // the store's NextVersionIdMarker
+    std::string token = {};    // the store's continuation token, or MinIO's extended key marker
 };
 struct Listing {
     std::string bucket = {};

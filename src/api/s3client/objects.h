@@ -45,11 +45,12 @@ Outcome<VersionInfo> parse_version_info(const http::Head& head);
 // store then silently omits them from its responses to GET and HEAD. A Failure may be transient.
 runtime::Task<Outcome<bool>> is_hidden(Client* client, VersionName name, std::string subresource);
 
-// The same for "retention" or "legal-hold". What the store shows is put into `version`.
+// Reads the "retention" or "legal-hold" of the version into `version`. Returns true if the
+// credentials are denied it.
 runtime::Task<Outcome<bool>> fetch_lock(Client* client, VersionName name, std::string subresource,
                                         proto::Version* version);
 
-// None if the store has no tags.
+// Returns the version's tags, sorted by name; none if the store does not support tags.
 runtime::Task<Outcome<std::vector<proto::Pair>>> tags_of(Client* client, VersionName name);
 
 }  // namespace hamster::s3client

@@ -35,10 +35,10 @@ struct Failure {
 template <class T = void>
 using Outcome = std::expected<T, Failure>;
 
-// Letters, digits, '-' and '_': it goes into a header.
+// Whether `text` is a region name that is safe in a header: letters, digits, '-' and '_'.
 bool is_region(std::string_view text);
 
-// Text of a store, fit for a message: short, UTF-8, on one line.
+// Returns a store's text fit for a message: short, valid UTF-8, and on one line.
 std::string one_line(std::string_view text);
 // Returns the key id without MinIO's prefix: it writes arn:aws:kms:NAME, which is no ARN.
 std::string key_id_in(std::string_view text);
