@@ -2,10 +2,10 @@
 // console and `mc admin`. It authorizes each call and passes it to dispatch().
 //
 // The caller's policies must allow the operation's admin action, evaluated on a linearizable view
-// of the metadata. Root's own key pairs need no view, so root can use a node that has no quorum.
-// Operations marked `kSocketOnly` and fields marked `kNeedsSocket` are reserved for the local
-// control socket (admin/control_socket.h), and are refused even for root. Runs on the control loop,
-// the thread that runs Raft.
+// (a read snapshot) of the metadata. Root's own key pairs need no view, so root can use a node that
+// has no quorum. Operations marked `kSocketOnly` and fields marked `kNeedsSocket` are reserved for
+// the local control socket (admin/control_socket.h), and are refused even for root. Runs on the
+// control loop, the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>

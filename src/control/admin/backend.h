@@ -1,6 +1,7 @@
 // Pointers to the components of a running node, from which the admin module computes status,
 // metrics and alarms. The node owns all components and fills this struct in while it starts. Most
-// operations see only a subset of it (call.h). Use it on the control loop only.
+// operations see only a subset of it (call.h). Use it only on the control loop, the node's one
+// event loop for Raft and background work.
 //
 // The admin address accepts requests before the start is complete. Until has_started() is true, it
 // may use only `state`, `control`, `metrics` and `status_gauges`. All other fields are set at once,
@@ -57,24 +58,26 @@ struct Backend {
     // While the node starts: which other nodes it waits for, and why. Empty if it waits for none.
     std::string waits_for;
     NodeFacts facts;
-    UsageSurvey usage;                // the latest result of node_status()
-    std::size_t waiting_readers = 0;  // calls of read_events() that wait for a record
-    runtime::World* control = nullptr;
+    UsageSurvey usage;                  // the latest result of node_status()
+    std::size_t waiting_readers = 0;    // calls of read_events() that wait for a record
+    runtime::World* control = nullptr;  // the control loop's clock, disk, network and random source
     base::Metrics* metrics = nullptr;
     jobs::Runner* runner = nullptr;
     const s3::NodeLimits* limits = nullptr;
     s3::Trace* trace = nullptr;
     StatusGauges* status_gauges = nullptr;
     MetricsRecorder* recorder = nullptr;
-    meta::Replica* metadata = nullptr;
+    meta::Replica* metadata = nullptr;  // this node's copy of the Raft-replicated metadata
     cluster::Cluster* cluster = nullptr;
     const cluster::RollbackDetector* witness = nullptr;
-    const std::string* less_redundancy = nullptr;  // cluster::RedundancyWatch::loss()
+    // Describes a recent loss of host or zone fault tolerance, or is empty. It points to the result
+    // of cluster::RedundancyWatch::loss().
+    const std::string* less_redundancy = nullptr;
     DiskControl* disks = nullptr;
     objects::DataPath* data_path = nullptr;
     reconcile::Reconciler* reconciler = nullptr;
     feed::FeedConsumers* feed = nullptr;
-    const transfer::Context* transfers = nullptr;
+    const transfer::Context* transfers = nullptr;  // shared by imports and replication
     keys::KeyRing* key_ring = nullptr;
     Identities* identities = nullptr;
     const RootKeyPairs* root = nullptr;
@@ -83,7 +86,7 @@ struct Backend {
     KeyAlarms* key_alarms = nullptr;
     MasterKeyUnlocker* key_unlocker = nullptr;
     MetadataBackup* backup = nullptr;
-    HistoryControl* histories = nullptr;
+    HistoryControl* histories = nullptr;  // see ops/second_history.h
 
     // Returns a suffix for the word "starting" that says what the node waits for, or "".
     [[nodiscard]] std::string why_starting() const {

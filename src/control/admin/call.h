@@ -2,7 +2,8 @@
 // each derived struct adds the node's components for one subject, so that a handler sees no more of
 // the node than it uses. The type of the handler's first parameter selects the struct.
 //
-// A context lives until its handler returns, and the components outlive it. Control loop only.
+// A context lives until its handler returns, and the components outlive it. Use it only on the
+// control loop, the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstddef>
@@ -48,9 +49,10 @@ struct Call {
     explicit Call(Backend* node);
 
     const NodeFacts& facts;
-    runtime::World* control;
+    runtime::World* control;  // the control loop's clock, disk, network and random source
     meta::Replica* metadata;
-    // Proposes commands in the caller's name. Set only for an operation with `kChanges`.
+    // The Raft group of the metadata, wrapped so that each command that is proposed through it
+    // names the caller. Set only for an operation with `kChanges`.
     meta::AttributingGroup* asked = nullptr;
     RequestEndpoint* request_endpoint = nullptr;  // the endpoint on which the request arrived
 

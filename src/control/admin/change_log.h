@@ -29,8 +29,8 @@ class AuditedChange {
     // For the control socket. `body` is the request body. Without `caller`, the line names nobody.
     AuditedChange(const Operation& operation, std::string_view body,
                   std::optional<runtime::LocalProcess> caller);
-    // For the admin API. `context` limits how many refusals are logged. Both pointers must outlive
-    // this object.
+    // For the admin API. `changer` is the sender of the request. `context` limits how many refusals
+    // are logged. Both pointers must outlive this object.
     AuditedChange(const Operation& operation, std::string_view body,
                   const s3::RequestSender* changer, s3::Context* context);
 

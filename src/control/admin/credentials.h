@@ -28,7 +28,8 @@ class Credentials final : public s3::CredentialSource {
         : root_(root), metadata_(metadata), identities_(identities) {}
     runtime::Task<Result<std::optional<s3::Credential>>> find(std::string access_key_id) override;
     // Records that a key was used. A temporary key counts for the long-term key that it was issued
-    // with.
+    // with. Returns a task only for the first use of a key, which is written to the metadata at
+    // once.
     std::optional<runtime::Task<void>> note_use(const s3::Identity& who,
                                                 std::string_view service) override;
 
@@ -51,7 +52,7 @@ class Credentials final : public s3::CredentialSource {
     // the pairs for which `roots_` and `known_` are valid
     std::shared_ptr<const RootCredentials> root_pairs_;
     std::vector<s3::Credential> roots_;
-    std::uint64_t generation_ = 0;  // of everything in known_
+    std::uint64_t generation_ = 0;  // the Identities::generation() for which `known_` is valid
     std::map<std::string, s3::Credential, std::less<>> known_;
     std::uint64_t round_ = 0;  // the KeyUseTracker::round() for which `noted_` is valid
     // keys already reported, with their creation times

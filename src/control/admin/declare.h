@@ -23,6 +23,7 @@ namespace hamster::admin {
 
 namespace declared {
 
+// Parses a request body. `listed` is as in Operation::listed, and may be null.
 template <class Request>
 Result<Request> request_in(std::string body, const Type* listed) {
     if constexpr (HasPayload<Request>) {
@@ -42,6 +43,7 @@ Result<void> check_needs_no_socket(const Fields& given, const Fields& defaults);
 runtime::Task<std::string> answer_as_text(const Operation* operation, const Call* node,
                                           void* answer);
 
+// Implements Operation::perform for one type of handler. `asked` becomes Call::asked.
 template <class Parts, class Request, class Answer>
 runtime::Task<Result<std::string>> perform(const Operation* operation, Backend* node,
                                            RequestEndpoint* request_endpoint,

@@ -1,7 +1,8 @@
 // The interface through which the status, the alarms and the `hamster disk` subcommands inspect and
-// change the disks of this node. The node implements it, also when it has only one disk. Call it on
-// the control loop. Only the methods that return a task may wait for a device; the others never
-// block.
+// change the disks of this node. A disk is a directory that the node stores in; its device, or
+// drive, is the hardware below it. The node implements the interface, also when it has only one
+// disk. Call it on the control loop, the node's one event loop for Raft and background work. Only
+// the methods that return a task may wait for a device; the others never block.
 #pragma once
 
 #include <cstdint>
@@ -24,9 +25,9 @@ class DiskControl {
         shards::Stats stats;
         Result<runtime::DiskSpace> space;  // a file system that several disks share counts once
         bool is_full = false;              // writes are refused for lack of space
-        // Why the disks count as failed or degraded, as disks::Watch reports it. Either text marks
-        // the whole node as unhealthy, so with several disks both stay empty while one disk is
-        // healthy.
+        // Why the disks count as failed or degraded, as disks::HealthMonitor reports it. Either
+        // text marks the whole node as unhealthy, so with several disks both stay empty while one
+        // disk is healthy.
         std::string failure;
         std::string degraded;
     };
@@ -64,15 +65,15 @@ class DiskControl {
 
     // Returns the absolute disk paths that were given on the command line.
     [[nodiscard]] virtual std::vector<std::string> named_paths() const = 0;
-    // Null: this node cannot take further disks.
+    // Returns null if this node cannot take further disks.
     virtual runtime::Drives* drives() = 0;
 
     // Turns an empty directory into a disk, and returns its metadata row once that is committed.
     // The caller has checked the cluster's format level, and that `replaces` is a disk of this
     // node. Error texts tell the operator what to do.
     virtual runtime::Task<Result<proto::Disk>> add(NewDisk disk) = 0;
-    // Overrules the verdict that a disk is dying, as disks::Watch::accept() does. A disk that is
-    // out of use is retried now; the error says why it stays out.
+    // Overrules the verdict that a disk is dying, as disks::HealthMonitor::accept() does. A disk
+    // that is out of use is retried now; the error says why it stays out.
     virtual runtime::Task<Result<void>> accept(base::DiskId disk) = 0;
 };
 

@@ -1,8 +1,8 @@
-// The single path from an HTTP request to the handler of an admin operation. dispatch() looks the
-// operation up in the table (operation.h), authorizes the caller and runs the handler. For a
-// change, it also writes a log line and makes sure that the change feed gets an audit record. The
-// control socket and the admin API differ only in their `RequestEndpoint`. Runs on the control
-// loop.
+// The single path from an HTTP request to the handler of an admin operation. dispatch() finds the
+// operation by its path (operation.h), authorizes the caller and runs the handler. For a change, it
+// also writes a log line and makes sure that the change feed gets an audit record. The control
+// socket and the admin API differ only in their `RequestEndpoint`. Runs on the control loop, the
+// node's one event loop for Raft and background work.
 //
 // An error is {"error": CODE, "message": TEXT}, with status 400, 403, 404, 405, 409, 413, 500, 503
 // or 507.
@@ -28,6 +28,7 @@ class RequestEndpoint {
     // Checks an S3 permission, for a handler that acts on a bucket with the caller's own rights.
     virtual Result<void> authorize_for_bucket(const meta::View& view, const proto::Bucket& bucket,
                                               std::string_view permission) = 0;
+    // Returns the audit information of this request. It changes nothing.
     [[nodiscard]] virtual AuditedChange change(const Operation& operation,
                                                std::string_view body) const = 0;
 };

@@ -1,8 +1,8 @@
 // Creates users and their access key pairs, and revokes keys, for the admin operations. A secret
-// key is sealed (encrypted) under the cluster secret before it is written to the metadata, and is
-// shown only once, to its creator. A generation counter tells the caches of credentials
-// (credentials.h) when users or keys have changed. Control loop only, unless a method says
-// otherwise.
+// key is sealed (encrypted) under the cluster secret, the key that all members share, before it is
+// written to the metadata, and is shown only once, to its creator. A generation counter tells the
+// caches of credentials (credentials.h) when users or keys have changed. Use it on the control
+// loop, unless a method says otherwise.
 #pragma once
 
 #include <atomic>
@@ -37,7 +37,8 @@ struct KeyLimits {
     std::string name = {};
 };
 
-// `expires` is YYYY-MM-DD or YYYY-MM-DDThh:mm:ssZ. Fails with `kInvalid`.
+// `expires` is YYYY-MM-DD or YYYY-MM-DDThh:mm:ssZ. Fails with `kInvalid` if an argument is
+// malformed.
 Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
                             const std::optional<std::string>& policy);
 
@@ -46,14 +47,16 @@ Result<KeyLimits> limits_of(const std::optional<std::string>& expires,
 struct Requester {
     const s3::Identity* caller = nullptr;
     runtime::BlockingPool* pool = nullptr;
-    meta::Group* through = nullptr;  // where commands are proposed; see Call::changes()
+    // The Raft group to which commands are proposed, usually Call::changes(). If it is null, they
+    // go to the node's own replica and name no caller.
+    meta::Group* through = nullptr;
 };
 
 // Fails with `kInvalid` and a text that says which names are allowed.
 Result<void> check_user_name(std::string_view name);
 // The error for an access key id that is in use. It does not reveal the key's owner.
 iam::Fault key_id_taken();
-// The name is case-sensitive. Fails with NoSuchEntity.
+// The name is case-sensitive. Fails with NoSuchEntity if there is no such user.
 iam::Outcome<proto::User> user_named(const meta::View& view, std::string_view name);
 
 class Identities {

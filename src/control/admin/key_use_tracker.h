@@ -20,7 +20,7 @@ class KeyUseTracker {
   public:
     using Use = proto::NoteKeyUses::Use;
 
-    // `metadata` outlives it.
+    // `metadata`, the Raft group of the metadata, must outlive this object.
     explicit KeyUseTracker(meta::Group* metadata) : metadata_(metadata) {}
 
     // The number of the current reporting period. A loop needs to report a key only once per

@@ -1,6 +1,7 @@
 // Writes a backup of the metadata into the data directory, in the background and one at a time.
 // `hamster backup-metadata` starts it, polls until the file is written, and takes the file away
-// (ops/backup.h). The file of a failed backup is removed. Control loop only.
+// (ops/backup.h). The file of a failed backup is removed. Use it only on the control loop, the
+// node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -14,9 +15,9 @@
 namespace hamster::admin {
 
 struct BackupReport {
-    std::string file;         // absolute, or in the data directory; empty while being written
-    std::uint64_t index = 0;  // of the last Raft log entry in the backup
-    std::uint64_t stamp_ms = 0;
+    std::string file;            // absolute, or in the data directory; empty while being written
+    std::uint64_t index = 0;     // of the last Raft log entry in the backup
+    std::uint64_t stamp_ms = 0;  // the cluster time of that entry, in ms since 1970
 };
 
 class MetadataBackup {

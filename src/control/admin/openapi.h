@@ -17,7 +17,7 @@ struct Route {
     std::string_view path;
     const Type* request;
     const Type* answer;
-    const Type* listed = nullptr;
+    const Type* listed = nullptr;  // as in Operation::listed
 };
 
 // Describes the admin operations, with their permissions and traits.

@@ -28,7 +28,8 @@ namespace hamster::admin {
 // Null means the local control socket, which has every permission.
 using Caller = const s3::Identity*;
 
-// Runs on the control loop. `Parts` is `Call` or a struct derived from it.
+// Runs on the control loop, the node's one event loop for Raft and background work. `Parts` is
+// `Call` (call.h) or a struct derived from it.
 template <class Parts, class Request, class Answer>
 using Handler = runtime::Task<Result<Answer>> (*)(Parts* node, Request request);
 
@@ -83,7 +84,7 @@ struct Operation {
     const Type* request;
     const Type* answer;
     std::size_t max_body_bytes;
-    AnyHandler handler;  // a Handler<Parts, Request, Answer>; no two rows have the same
+    AnyHandler handler;  // a Handler<Parts, Request, Answer>; no two operations share one
     Perform perform;     // reads the request from `body`, runs the handler, writes the answer
     // The type with which a listing shows the resource that this operation changes. A script may
     // send such an item as the request; its fields that the request type lacks are read-only and
@@ -100,16 +101,18 @@ struct Operation {
                         std::string_view more_words = {}) && {
         return std::move(*this).logged_in_mode({}, words, argument, more_words);
     }
+    // Like logged_as(), but only for requests in this mode (wording::OperationWords::mode).
     Operation logged_in_mode(std::string_view mode, std::string_view words,
                              std::string_view argument = {}, std::string_view more_words = {}) &&;
 
     [[nodiscard]] bool has(unsigned trait) const { return (traits & trait) != 0; }
 };
 
+// Returns the operations that all files in admin/ops/ declare.
 std::span<const Operation> operations();
 // Returns null if no operation has this path.
 const Operation* operation_at(std::string_view path);
-// `handler` must be in the table.
+// `handler` must be that of a declared operation.
 const Operation& operation_with(Operation::AnyHandler handler);
 
 template <class Parts, class Request, class Answer>

@@ -13,7 +13,7 @@ namespace hamster::admin {
 // Returns the fields of a message, with each flattened() message replaced by its own fields.
 Fields named_fields(const Type& message);
 
-// Fails with `kInvalid`. `listed` may be null; see Operation::listed.
+// Fails with `kInvalid` if the request is refused. `listed` may be null; see Operation::listed.
 Result<boost::json::value> checked_request(std::string_view text, const Type& request,
                                            const Type* listed);
 

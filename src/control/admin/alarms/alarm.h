@@ -105,11 +105,11 @@ struct AlarmKind {
     AlarmId id;
     std::string_view name;
     std::string_view severity;
-    std::string_view meaning;  // for the data and for clients
+    std::string_view meaning;  // what the alarm means for the data and for clients
     base::Advice advice;
-    std::string_view manual;  // path and anchor
+    std::string_view manual;  // the path and anchor of its section in the manual
 };
-// In the order of AlarmId.
+// Returns all kinds, in the order of AlarmId.
 std::span<const AlarmKind> alarm_kinds();
 
 // One active alarm. It carries the texts of its kind, so that a client of another release needs no
@@ -117,8 +117,8 @@ std::span<const AlarmKind> alarm_kinds();
 struct Alarm {
     std::string name{};
     std::string severity{};
-    std::string subject{};  // a node, disk, bucket, user or feed target; empty: the cluster
-    std::string text{};     // what is wrong: a sentence without its full stop
+    std::string subject{};
+    std::string text{};  // a sentence without its full stop
     std::string meaning{};
     std::string action{};
     std::string manual{};
@@ -154,8 +154,8 @@ inline constexpr std::string_view kVerdictUnknown = "unknown";
 // The overall health of the cluster, derived from all alarms.
 struct Assessment {
     std::string verdict{};
-    std::string summary{};    // one sentence
-    std::string not_known{};  // why the list of alarms may be incomplete; empty if it is not
+    std::string summary{};
+    std::string not_known{};
     std::vector<Alarm> alarms{};
     Fields fields() {
         return {Field("verdict", &verdict, "What all alarms together say.")

@@ -1,7 +1,8 @@
 // Evaluates the alarms periodically in the background, publishes them as the metric
 // `hamster_alarm`, and logs when they begin and end. Each alarm is evaluated by one node: every
 // node evaluates those about itself, and the Raft leader those about the cluster. So this needs no
-// requests between nodes, and a scrape only reads the last result. Runs on the control loop.
+// requests between nodes, and a scrape only reads the last result. Runs on the control loop, the
+// node's one event loop for Raft and background work.
 #pragma once
 
 #include <string>
@@ -35,12 +36,13 @@ class AlarmMonitor {
   private:
     jobs::Step check();
     jobs::Step check_cluster(jobs::Job* job);
+    // Forgets the alarms about the cluster when this node stops leading, without ending them.
     void leave_to_next_leader();
     void collect(base::SeriesSink& out) const;
 
     Backend* node_;
     SelfCheck concerns_;
-    AlarmDebouncer own_;
+    AlarmDebouncer own_;         // the alarms about this node
     AlarmDebouncer of_cluster_;  // empty unless this node leads
     std::string why_no_leader_;  // empty while there is a leader
     runtime::Time check_cluster_at_{};

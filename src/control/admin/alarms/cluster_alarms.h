@@ -25,9 +25,9 @@ void raise_for_cluster(const LeaderView& cluster, Alarms* alarms);
 // caller.
 std::string first_unhealthy_text(const LeaderView& cluster, const std::string& self);
 
-// Returns why objects may be at risk although no alarm says so: the leader has no durability
-// counts, a node has not verified its shards, or some objects are unreadable in the worst case of a
-// move. Returns "" otherwise.
+// Returns why objects may be at risk although no alarm says so: the leader has no durability counts
+// (how much data survives how many failures), a node has not verified its shards, or some objects
+// are unreadable in the worst case of a move of shards. Returns "" otherwise.
 std::string why_risk_is_unknown(const LeaderView& cluster);
 
 // While the leader has no durability counts, raises again those of the active alarms `standing`
@@ -35,8 +35,9 @@ std::string why_risk_is_unknown(const LeaderView& cluster);
 void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& standing,
                           Alarms* alarms);
 
-// Raises the alarms that any node can derive from its metadata: about object locks, held buckets,
-// quotas, targets of the change feed and the metadata backup.
+// Raises the alarms that any node can derive from its metadata: about object locks, held buckets
+// (in which deletes are blocked since the metadata was rolled back), quotas, the consumers of the
+// change feed, and the metadata backup.
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms);
 
 // Raises the alarms of the node `self` when no leader has responded to it, for the reason `why`.

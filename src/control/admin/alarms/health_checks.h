@@ -46,14 +46,14 @@ class HealthChecks {
     // Call it after Replica::end_waiting() and before Replica::stop().
     runtime::Task<void> stop();
 
-    // Any loop.
+    // Whether client requests succeed here. It may be called on any loop.
     [[nodiscard]] bool is_ready() const;
     // True if the node could not serve a request yet, but is within the normal start time. Control
     // loop.
     [[nodiscard]] bool is_starting() const;
     // True while `refusal_reason` gives a reason, so that clients are refused. Any loop.
     [[nodiscard]] bool is_closed() const { return is_closed_.load(); }
-    // As is_ready(), with the reason as the error. Control loop.
+    // Succeeds if is_ready(), and otherwise fails with the reason. Call it on the control loop.
     [[nodiscard]] Result<void> readiness() const;
     // An error means that this node takes no part in Raft until it is restarted. Control loop.
     Result<void> health();
@@ -61,6 +61,7 @@ class HealthChecks {
   private:
     jobs::Step check();
     void note(Result<void> found);
+    // Proposes an empty command, at a limited rate, to test that the Raft log can be written.
     void try_log();
     runtime::Task<void> write_to_log();
     [[nodiscard]] Result<void> failure() const;
@@ -78,7 +79,7 @@ class HealthChecks {
     bool has_viewed_ = false;  // a linearizable read has succeeded since the start
     runtime::Time started_at_{};
     bool is_ending_ = false;
-    bool is_writing_ = false;
+    bool is_writing_ = false;  // the command of try_log() is in flight
     runtime::Time wrote_at_{INT64_MIN / 2};
     runtime::Gate gate_;
 };

@@ -2,7 +2,7 @@
 // them in the node's health, metrics and log. There are three: the members have different master
 // keys; this node cannot decrypt a key; or it stores objects unencrypted although it was given a
 // master key. Encryption begins only once all members have the same key, which the leader checks
-// here. Runs on the control loop.
+// here. Runs on the control loop, the node's one event loop for Raft and background work.
 #pragma once
 
 #include <map>
@@ -24,8 +24,9 @@ class KeyAlarms {
     KeyAlarms(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
               base::Metrics* metrics);
 
-    // The callbacks for cluster::Host::compare_keys, on the leader, and for on_key_difference, on
-    // the nodes that receive the leader's result.
+    // The callbacks for cluster::NodeHooks::compare_keys, on the leader, and for on_key_difference,
+    // on the nodes that receive the leader's result. That result is a text that says how the
+    // members' keys differ, and is empty if they agree.
     std::string compare(std::vector<cluster::NodeKeys> nodes);
     void receive_difference(std::string difference);
     // Does the work that has to wait for a key service. It tries to unwrap the members' samples
@@ -53,9 +54,11 @@ class KeyAlarms {
         runtime::Time again_at;
     };
 
+    // Recomputes `difference_` and `do_all_have_wrapper_` from the reports and the samples.
     void judge();
     void update_alarms();
     void set(Alarm* alarm, std::string text);
+    // Returns the text of the alarm that new objects are stored unencrypted, or "".
     [[nodiscard]] std::string clear_text(const meta::View& view) const;
     [[nodiscard]] bool is_switched_off(const meta::View& view) const;
     [[nodiscard]] bool is_to_be_tried(const cluster::NodeKeys& node) const;
@@ -68,11 +71,13 @@ class KeyAlarms {
     std::vector<cluster::NodeKeys> nodes_;        // empty while another node leads
     std::map<std::string, SampleResult> trials_;  // by sample
     std::string difference_;
-    int rounds_led_ = 0;  // up to kRoundsToHearAll
+    int rounds_led_ = 0;  // calls of compare() as the leader, up to kRoundsToHearAll
+    // All members use the same key wrapper: the file, program or service that protects the keys.
     bool do_all_have_wrapper_ = false;
     bool has_caught_up_ = false;  // until then, the local metadata may be stale about encryption
     bool is_off_logged_ = false;
     runtime::Time make_key_at_;
+    // The three alarms, in the order in which the opening comment lists them.
     Alarm differ_;
     Alarm locked_;
     Alarm clear_;

@@ -1,7 +1,8 @@
 // Background jobs that unwrap the master keys before a request needs them, where a file, a program
 // or a key service such as Vault protects them. They do so at the start, when a key is added, and
 // when a service is reachable again. They also renew the node's access to the service, and raise an
-// alarm if the next start would not have it. Runs on the control loop.
+// alarm if the next start would not have it. Runs on the control loop, the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <string>
@@ -20,7 +21,7 @@ class MasterKeyUnlocker {
     // All arguments must outlive this object.
     MasterKeyUnlocker(runtime::World* control, meta::Replica* replica, keys::KeyRing* ring,
                       KeyAlarms* alarms, base::Metrics* metrics);
-    // Does nothing if the node has no external key wrapper.
+    // Does nothing if the node has no external key wrapper (such a file, program or service).
     void start(jobs::Group* group);
     // Returns the text of the alarm, or "" if there is none.
     [[nodiscard]] std::string alarm() const;

@@ -35,6 +35,7 @@ class RecentFaults {
     // Maps each disk's number to its faults since it was last opened, or to nullopt if it is down.
     using Counts = std::map<std::uint32_t, std::optional<std::uint64_t>>;
 
+    // Returns the faults within the window, summed over the disks that are not down.
     std::uint64_t update(const Counts& counts, std::uint64_t uptime_s) {
         std::erase_if(disks_, [&counts](const auto& disk) { return !counts.contains(disk.first); });
         std::uint64_t sum = 0;

@@ -28,7 +28,7 @@ class SelfCheck {
 
     const Backend* node_;
     const base::Counter* wrong_stripes_total_;
-    RecentCount wrong_stripes_;
+    RecentCount wrong_stripes_;  // stripes whose parity does not match their data
     RecentCount damaged_files_;
     RecentFaults corrupt_slices_;
     RecentFaults missing_slices_;

@@ -30,7 +30,7 @@ class Activity {
     // one returns the value of a gauge, or nullopt if there is no such series.
     [[nodiscard]] std::optional<double> level(std::string_view gauge,
                                               const base::Labels& only = {}) const;
-    // Per second. nullopt: no time has passed.
+    // Returns the increase per second, or nullopt if no time has passed.
     [[nodiscard]] std::optional<double> rate(std::string_view counter,
                                              const base::Labels& only = {}) const;
     [[nodiscard]] std::optional<double> quantile(std::string_view histogram, double share,
@@ -39,6 +39,7 @@ class Activity {
     // Returns the requests per second that failed with a server error. Throttled requests do not
     // count, nor does 501 for what Hamster does not implement.
     [[nodiscard]] std::optional<double> error_rate() const;
+    // Returns the values that `label` has in the series of the metric `name`.
     [[nodiscard]] std::set<std::string> values_of(std::string_view name,
                                                   std::string_view label) const;
 

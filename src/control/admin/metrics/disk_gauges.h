@@ -1,6 +1,6 @@
 // Registers the metrics about each disk of this node, and about its mirrors: the copies of the
 // metadata on these disks. The values are read from `DiskControl` at each scrape, on the control
-// loop.
+// loop, the node's one event loop for Raft and background work.
 #pragma once
 
 namespace hamster::admin {

@@ -31,7 +31,7 @@ class DiskTrend {
         runtime::Time began;
         std::uint64_t most_writable_bytes = 0;
     };
-    // Bytes per second over the last `span`; 0: no lasting growth.
+    // Returns the growth in bytes per second over the last `span`, or 0 if it was not sustained.
     [[nodiscard]] double growth_over(runtime::Micros span) const;
 
     std::deque<Window> windows_;  // that have ended, within kSpan

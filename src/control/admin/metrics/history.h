@@ -20,7 +20,7 @@ namespace hamster::admin {
 
 // The definition of one recorded series.
 struct RecordedSeries {
-    enum class Over : std::uint8_t { kSum, kMean, kMost };
+    enum class Over : std::uint8_t { kSum, kMean, kMost };  // `kMost` is the maximum
     std::string_view name;
     std::string_view help;
     Over time;   // how several values become one point: kMean or kMost
@@ -45,7 +45,7 @@ class History {
     // Records the node's activity up to `uptime`, which must never decrease. Steps without a call
     // are gaps.
     void note(runtime::Micros uptime, const Activity& activity);
-    // Fewer points if the node has not run so long.
+    // Returns the points of the last `span`, or fewer if the node has not run so long.
     [[nodiscard]] proto::HistoryReply last(std::chrono::seconds span) const;
 
   private:

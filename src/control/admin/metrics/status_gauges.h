@@ -1,5 +1,6 @@
 // The gauges that publish figures of the node's status (ops/status.h) as metrics. No background job
-// updates them: whoever renders the metrics calls refresh() first. Control loop only.
+// updates them: whoever renders the metrics calls refresh() first. Use it only on the control loop,
+// the node's one event loop for Raft and background work.
 #pragma once
 
 #include <memory>

@@ -18,11 +18,11 @@ iam::Outcome<proto::Entity> managed_policy_named(const meta::View& view, const s
 
 // The response to a change.
 struct Noted {
-    std::optional<std::string> note{};  // a consequence that the operator should know of
+    std::optional<std::string> note{};
     Fields fields() { return {{"note", &note, "A consequence that you should know of."}}; }
 };
 struct EntityRequest {
-    std::string name{};  // of a provider: its URL
+    std::string name{};
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, "The name of the policy or group, or the URL of the provider."}};
@@ -65,9 +65,9 @@ runtime::Task<Result<Noted>> put_policy(UsersCall* node, PolicyRequest request);
 runtime::Task<Result<Noted>> delete_policy(UsersCall* node, EntityRequest request);
 
 struct AttachRequest {
-    std::string name{};  // of the policy
+    std::string name{};
     std::optional<std::string> user{};
-    std::optional<std::string> group{};  // in place of a user
+    std::optional<std::string> group{};
     Caller caller = nullptr;
     Fields fields() {
         return {{"name", &name, "The name or ARN of the policy."},
@@ -82,7 +82,7 @@ struct PolicyTestRequest {
     std::string user{};
     std::string action{};
     std::string resource{};
-    std::vector<std::vector<std::string>> context{};  // pairs of a condition key and its value
+    std::vector<std::vector<std::string>> context{};
     Fields fields() {
         return {
             {"user", &user, "The user who would ask."},
@@ -120,7 +120,7 @@ runtime::Task<Result<Noted>> create_group(UsersCall* node, EntityRequest request
 runtime::Task<Result<Noted>> delete_group(UsersCall* node, EntityRequest request);
 
 struct MembershipRequest {
-    std::string name{};  // of the group
+    std::string name{};
     std::string user{};
     Caller caller = nullptr;
     Fields fields() {
@@ -136,7 +136,7 @@ struct ProviderInfo {
     std::string arn{};
     std::vector<std::string> audiences{};
     bool approved = false;
-    std::string keys{};  // "fetched" from the provider, or "given" by the operator
+    std::string keys{};
     std::optional<SignOnInfo> sign_on{};
     TokenRules token_rules{};
     Fields fields() {
@@ -159,15 +159,15 @@ runtime::Task<Result<ProviderList>> list_providers(UsersCall* node, Nothing requ
 
 struct ProviderRequest {
     using Listed = ProviderInfo;
-    std::string name{};  // its URL
+    std::string name{};
     std::vector<std::string> audiences{};
-    std::string keys{};               // a JWK set; empty: nodes fetch it
-    std::optional<bool> keep_keys{};  // in place of `keys`
+    std::string keys{};
+    std::optional<bool> keep_keys{};
     SignOnChange sign_on{};
     TokenRules token_rules{};
     std::optional<bool> force{};
     Caller caller = nullptr;
-    // By mistake, `keys` may have private keys beside the public ones.
+    // `keys` is marked secret because it may, by mistake, have private keys beside the public ones.
     Fields fields() {
         return {{"name", &name, "The URL of the provider: the issuer of its tokens."},
                 {"audiences", &audiences, "All audiences whose tokens are accepted."},

@@ -17,8 +17,8 @@ namespace hamster::admin {
 runtime::Task<Result<Nothing>> start_backup(BackupCall* node, Nothing request);
 
 struct BackupFile {
-    std::string file{};           // in the data directory
-    std::uint64_t log_entry = 0;  // the last Raft log entry in the backup
+    std::string file{};
+    std::uint64_t log_entry = 0;
     std::string time{};
     Fields fields() {
         return {{"file", &file, "The backup, in the data directory."},
@@ -47,7 +47,7 @@ struct KeptRequest {
     }
 };
 struct BackupNoted {
-    bool noted = false;  // the cluster remembers it; false below format level 7
+    bool noted = false;
     Fields fields() {
         return {{"noted", &noted, "The cluster remembers the backup. False below level 7."}};
     }

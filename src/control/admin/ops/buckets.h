@@ -64,7 +64,7 @@ struct BucketPageRequest {
     std::optional<std::string> after{};
     Fields fields() { return {{"bucket", &bucket, "Only this bucket."}, {"after", &after}}; }
 };
-// In name order.
+// Lists the buckets in name order.
 runtime::Task<Result<BucketPage>> list_buckets(Call* node, BucketPageRequest request);
 
 struct NewBucketRequest {

@@ -29,7 +29,7 @@ struct UserWithPair {
     }
 };
 struct KeyWithPair {
-    std::string name{};  // of the user
+    std::string name{};
     std::string access_key_id{};
     std::string secret_access_key{};
     std::optional<std::string> expires{};
@@ -53,7 +53,7 @@ struct KeyWithPair {
 };
 // The secret is not sent back.
 struct ChosenKey {
-    std::string name{};  // of the user
+    std::string name{};
     std::string access_key_id{};
     std::optional<std::string> warning{};
     Fields fields() {

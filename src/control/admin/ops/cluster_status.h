@@ -1,8 +1,11 @@
 // The cluster-wide part of `hamster status`, as the Raft leader sees it: the members with their
-// health and repair backlog, the layout that places shards on disks, and how many failures the
-// objects survive. Any node gets it from the leader; if no leader responds, the result holds the
-// error. The structs are JSON messages of the admin API (fields.h) and the input of the alarm
-// rules. admin/descriptions/cluster.h documents their fields.
+// health and repair backlog, the layout, and how many failures the objects survive. Any node gets
+// it from the leader; if no leader responds, the result holds the error. The structs are JSON
+// messages of the admin API (fields.h) and the input of the alarm rules.
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, a
+// slot is one shard position in a partition, and the layout maps slots to disks. A slice is the
+// piece of a shard that has its own checksum.
 #pragma once
 
 #include <cstdint>
@@ -32,8 +35,8 @@ struct RepairStatus {
     ShardBacklog missing{};
     ShardBacklog moving{};
     ShardBacklog damaged{};
-    ShardBacklog extra{};                // other nodes have them by now; deleted here soon
-    std::optional<ShardBacklog> held{};  // all shards on the member; null from an older release
+    ShardBacklog extra{};
+    std::optional<ShardBacklog> held{};
     std::uint64_t beyond_repair = 0;
     std::uint64_t degraded_objects = 0;
     std::uint64_t restored_shards = 0;
@@ -42,7 +45,7 @@ struct RepairStatus {
     std::uint64_t seconds_left = 0;
     std::uint32_t scrub_percent = 0;
     std::uint64_t scrub_passes = 0;
-    std::uint32_t unchecked_percent = 0;  // of its shards, not checked for presence since start
+    std::uint32_t unchecked_percent = 0;
     Fields fields() {
         return {
             {"missing", &missing, "Shards that it should have, and lacks."},
@@ -66,14 +69,13 @@ struct RepairStatus {
 // What a member has detected and measured in itself; the input of the alarms about it. Texts are
 // empty, and numbers 0 or null, where there is nothing to report.
 struct MemberVitals {
-    std::string not_ready{};  // why clients get 503 there; not while it starts or stops
+    std::string not_ready{};
     std::string disk_degraded{};
     std::string metadata_damage{};
     std::string contradictions{};
     std::string recovered_to{};
     std::string other_cluster{};
     bool development = false;
-    // The counts from here to `wrong_stripes` are for the last 24 hours.
     std::uint64_t corrupt_slices = 0;
     std::uint64_t missing_slices = 0;
     std::uint64_t damaged_files = 0;
@@ -81,15 +83,14 @@ struct MemberVitals {
     std::string less_redundancy{};
     std::uint64_t failed_writes = 0;
     std::uint64_t wrong_stripes = 0;
-    std::uint64_t lacking_seconds = 0;  // how long shards are missing and none was repaired
+    std::uint64_t lacking_seconds = 0;
     std::uint64_t shedding_seconds = 0;
-    std::uint64_t stalled_ms = 0;  // of the last minute
+    std::uint64_t stalled_ms = 0;
     std::uint64_t clock_ahead_ms = 0;
     std::uint64_t clock_behind_ms = 0;
     std::uint64_t open_descriptors = 0;
     std::uint64_t descriptor_limit = 0;
     std::optional<std::uint64_t> disk_full_in_seconds{};
-    // Seconds until the certificates expire; 0 means expired.
     std::optional<std::uint64_t> tls_seconds_left{};
     std::optional<std::uint64_t> certificate_seconds_left{};
     std::optional<std::uint64_t> ca_seconds_left{};
@@ -153,11 +154,11 @@ struct MemberVitals {
 struct MemberStatus {
     std::string node{};
     std::string node_id{};
-    std::string role{};  // leader, voter, learner or joining
+    std::string role{};
     bool leader = false;
-    std::string state{};  // up, degraded, draining, drained or down
+    std::string state{};
     std::uint64_t silent_ms = 0;
-    std::uint64_t lag = 0;  // in entries of the Raft log
+    std::uint64_t lag = 0;
     std::string address{};
     std::string s3{};
     std::string host{};
@@ -173,19 +174,19 @@ struct MemberStatus {
     std::string key_lack{};
     std::string clear_text{};
     std::uint64_t corrupt_slices = 0;
-    std::uint64_t blobs = 0;  // that only this member holds
+    std::uint64_t blobs = 0;
     bool leaving = false;
-    std::uint32_t slots = 0;       // its places for shards in the layout
-    std::uint32_t slots_owed = 0;  // assigned elsewhere, but not copied yet
-    std::string needed{};          // why it cannot be removed yet, although it is drained
+    std::uint32_t slots = 0;
+    std::uint32_t slots_owed = 0;
+    std::string needed{};
     std::optional<RepairStatus> repair{};
-    std::string replaces{};    // the member whose place it takes
-    bool holds_level = false;  // its operator keeps the format level from rising
+    std::string replaces{};
+    bool holds_level = false;
     std::optional<std::uint64_t> uptime_seconds{};
     std::optional<std::uint64_t> seconds_since_join{};
     std::optional<std::uint64_t> disk_total_bytes{};
-    std::string refusal{};                 // why it takes no new shards
-    bool wants_metadata = false;           // it waits for the metadata of the others
+    std::string refusal{};
+    bool wants_metadata = false;
     std::optional<MemberVitals> vitals{};  // null also if it runs a release before 0.8.0
     // Why it does not serve clients, also while it starts or stops. Null from an older release.
     std::optional<std::string> not_serving{};
@@ -253,8 +254,8 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
 struct MissingLink {
     std::string from{};
     std::string to{};
-    std::string address{};  // of `to`
-    std::string error{};    // empty: it has not been tried yet
+    std::string address{};
+    std::string error{};
     std::uint64_t seconds = 0;
     Fields fields() {
         return {{"from", &from, "The node that tries to connect."},
@@ -269,7 +270,7 @@ struct LeaderView {
     std::string leader{};
     std::uint64_t term = 0;
     std::uint64_t commit = 0;
-    bool changing = false;  // a change of the voters is under way
+    bool changing = false;
     std::vector<MemberStatus> members{};
     std::optional<LayoutStatus> layout{};
     std::optional<DurabilityStatus> durability{};

@@ -18,10 +18,10 @@ namespace hamster::admin {
 
 struct CompressionState {
     std::optional<std::string> bucket{};
-    std::string mode{};            // the effective mode
-    bool follows_cluster = false;  // the bucket has no mode of its own
+    std::string mode{};
+    bool follows_cluster = false;
     std::string cluster_mode{};
-    bool encrypts = false;  // new objects are encrypted, so "on" compresses none
+    bool encrypts = false;
     Fields fields() {
         return {
             {"bucket", &bucket, "The bucket. Without this field: the cluster."},

@@ -28,8 +28,8 @@ struct StoredAmount {
 
 // The counts for one kind of failure domain: disks, nodes, hosts or zones.
 struct DomainDurability {
-    std::vector<StoredAmount> survives{};  // data that survives 0, 1, and 2 or more failures
-    std::uint32_t planned = 0;  // failures that new objects survive while all nodes are up
+    std::vector<StoredAmount> survives{};
+    std::uint32_t planned = 0;
     Fields fields() {
         return {
             {"survives", &survives,
@@ -43,8 +43,7 @@ struct DurabilityCounts {
     DomainDurability nodes{};
     DomainDurability hosts{};
     DomainDurability zones{};
-    bool worst_case = false;  // shards that may be there were counted as absent
-    // Has four amounts: 0, 1, 2, and 3 or more failures. Absent if each node has one disk.
+    bool worst_case = false;
     std::optional<DomainDurability> disks{};
     Fields fields() {
         return {{"unreadable", &unreadable, "What cannot be read now."},
@@ -60,7 +59,7 @@ struct DurabilityCounts {
 
 // Exactly one of the two fields is set.
 struct DurabilityStatus {
-    std::optional<std::string> unknown{};  // why there are no counts
+    std::optional<std::string> unknown{};
     std::optional<DurabilityCounts> counts{};
     Fields fields() {
         return {{"unknown", &unknown, "Why there are no counts. The other fields are absent then."},

@@ -14,7 +14,7 @@ namespace hamster::admin {
 
 struct EncryptionRequest {
     static constexpr std::string_view kActions[] = {"on", "off", "existing", "look", "stop"};
-    std::string action{};  // of new objects: on, off; of older ones: existing, look, stop
+    std::string action{};
     Fields fields() {
         return {Field("do", &action,
                       "`on` and `off` are for new objects. `existing` also encrypts older ones; "
@@ -25,7 +25,7 @@ struct EncryptionRequest {
 };
 struct Encryption {
     bool on = false;
-    std::optional<bool> running{};  // this and `left` are absent after "on" and "off"
+    std::optional<bool> running{};
     std::optional<WorkLeft> left{};
     Fields fields() {
         return {{"on", &on, "All new objects are encrypted."},

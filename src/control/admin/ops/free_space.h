@@ -13,9 +13,9 @@
 
 namespace hamster::admin {
 
-// The estimate is for large objects with the erasure coding `profile`; small ones are stored as
-// full copies and take more. Disks that report no free space figure are left out. Returns nullopt
-// if none reports one.
+// The estimate is for large objects with `profile`, the k+m of the erasure code; small ones are
+// stored as full copies and take more. Disks that report no free space figure are left out. Returns
+// nullopt if none reports one.
 std::optional<std::uint64_t> bytes_that_fit(std::span<const MemberStatus> members,
                                             placement::Profile profile);
 

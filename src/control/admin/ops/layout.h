@@ -1,7 +1,10 @@
-// The admin operations on the layout, the table that assigns shards to disks: draining a node,
-// choosing the erasure coding profile ("4+2" is 4 data and 2 parity shards), and re-encoding stored
+// The admin operations on the layout: draining a node, choosing the profile, and re-encoding stored
 // objects in the current profile (optimize()). The Raft leader decides all of them. This file also
 // has the part of the cluster status that describes the layout.
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, a
+// slot is one shard position in a partition, and the layout maps slots to disks. The profile is the
+// k+m of the erasure code: "4+2" is 4 data and 2 parity shards.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +21,7 @@ namespace hamster::admin {
 
 // A profile, with its efficiency and fault tolerance if it is one that can be chosen.
 struct ProfileInfo {
-    std::string profile{};  // "4+2"
+    std::string profile{};
     // How much of these nodes large objects can fill. Without `usable_bytes`, the percentage
     // assumes nodes of equal size.
     std::optional<std::uint32_t> usable_percent{};
@@ -38,7 +41,7 @@ struct Tolerance {
     std::uint32_t nodes = 0;
     std::uint32_t hosts = 0;
     std::uint32_t zones = 0;
-    std::optional<std::uint32_t> disks{};  // absent: each node has one
+    std::optional<std::uint32_t> disks{};
     Fields fields() {
         return {{"nodes", &nodes, "How many nodes can be lost at once."},
                 {"hosts", &hosts, "How many hosts can be lost at once."},
@@ -84,7 +87,7 @@ struct ReencodeStatus {
 struct UnusedCapacity {
     std::string node{};
     std::uint64_t bytes = 0;
-    std::optional<std::string> disk{};  // absent: the only one of the node
+    std::optional<std::string> disk{};
     Fields fields() {
         return {{"node", &node, "The name of the node."},
                 {"bytes", &bytes, "What stays empty on this disk when another one is full."},
@@ -95,14 +98,14 @@ struct UnusedCapacity {
 struct LayoutStatus {
     ProfileInfo current{};  // of new objects
     std::uint64_t version = 0;
-    std::uint32_t width = 0;  // the slots (places for shards) of one partition
-    std::string pinned{};     // the profile that the operator chose; empty: none
+    std::uint32_t width = 0;
+    std::string pinned{};
     std::optional<Tolerance> tolerates{};
     std::uint32_t slots_moving = 0;
     bool degraded = false;
     std::vector<StoredInProfile> stored{};
     std::optional<ReencodeStatus> reencode{};
-    std::string hindrance{};  // what the layout waits for
+    std::string hindrance{};
     std::vector<UnusedCapacity> unused{};
     std::optional<std::uint64_t> fits_bytes{};  // see free_space.h
     Fields fields() {
@@ -138,7 +141,7 @@ struct DrainQuestion {
     ProfileInfo now{};
     ProfileInfo then{};
     std::uint64_t bytes_to_store_anew = 0;
-    std::optional<std::uint64_t> disks_left{};  // absent: each node has one
+    std::optional<std::uint64_t> disks_left{};
     std::optional<std::string> warning{};
     Fields fields() {
         return {{"now", &now, "The profile before the drain."},
@@ -213,7 +216,7 @@ struct OptimizeRequest {
 };
 struct Optimizing {
     bool running = false;
-    std::optional<std::string> profile{};  // this and `left` are absent after a stop
+    std::optional<std::string> profile{};
     std::optional<WorkLeft> left{};
     Fields fields() {
         return {{"running", &running, "Objects are being stored anew."},
@@ -224,7 +227,7 @@ struct Optimizing {
 runtime::Task<Result<Optimizing>> optimize(ClusterCall* node, OptimizeRequest request);
 
 struct ProfileRequest {
-    std::string profile{};  // "4+2" or "auto"
+    std::string profile{};
     Caller caller = nullptr;
     Fields fields() {
         return {{"profile", &profile, "Such as `4+2`, or `auto` to follow the number of disks."}};
@@ -232,7 +235,7 @@ struct ProfileRequest {
 };
 struct NewProfile {
     ProfileInfo info{};
-    bool chosen = false;  // false: the profile is chosen automatically
+    bool chosen = false;
     Fields fields() {
         return {
             flattened(&info),

@@ -30,8 +30,8 @@ struct VersionName {
 };
 
 struct LossesRequest {
-    std::optional<std::string> bucket{};  // absent: all
-    std::string after{};                  // `next` of the page before
+    std::optional<std::string> bucket{};
+    std::string after{};  // `next` of the page before
     Fields fields() {
         return {{"bucket", &bucket, "Only this bucket. Without it: all."},
                 {"after", &after, kOrNull}};
@@ -64,7 +64,7 @@ struct LossPage {
 runtime::Task<Result<LossPage>> list_losses(RepairCall* node, LossesRequest request);
 
 struct AcceptedLoss {
-    std::string accepted{};  // the time at which it was accepted
+    std::string accepted{};
     Fields fields() { return {{"accepted", &accepted, "When the operator accepted the loss."}}; }
 };
 runtime::Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName request);
@@ -73,7 +73,7 @@ runtime::Task<Result<AcceptedLoss>> accept_loss(RepairCall* node, VersionName re
 struct PutBackStep {
     std::uint64_t session = 0;
     bool done = false;
-    bool checked = false;  // the whole file matches, and is being stored
+    bool checked = false;
     std::uint64_t offset = 0;
     std::uint64_t length = 0;
     std::uint64_t parts = 0;
@@ -92,8 +92,8 @@ struct PutBackStep {
 struct PutBackRequest {
     using Listed = UnsafeObject;
     VersionName version{};
-    std::uint64_t size = 0;                  // of the file
-    std::optional<std::string> sse_c_key{};  // in base64
+    std::uint64_t size = 0;
+    std::optional<std::string> sse_c_key{};
     Fields fields() {
         return {
             flattened(&version),

@@ -23,11 +23,11 @@ struct MasterKeyInfo {
     std::uint64_t objects = 0;
     std::uint64_t waiting = 0;  // objects whose keys are still wrapped by an older version
     bool rotating = false;
-    std::string kept_by{};  // what protects it: the cluster secret or an external key
+    std::string kept_by{};
     bool needs_old_master_key = false;
-    std::string locked{};              // why a node cannot open `locked_version`; empty: all can
-    std::uint32_t locked_version = 0;  // the newest version that some node cannot open; 0: none
-    std::uint64_t locked_objects = 0;  // that need any such version
+    std::string locked{};
+    std::uint32_t locked_version = 0;
+    std::uint64_t locked_objects = 0;
     Fields fields() {
         return {{"name", &name, "The name of the master key. That of the cluster is empty."},
                 {"created", &created, "When it was made."},
@@ -69,7 +69,7 @@ runtime::Task<Result<Nothing>> enable_master_key(KeysCall* node, MasterKeyReques
 
 struct RotateKeyRequest {
     std::string name{};
-    bool lost = false;  // give up the versions that cannot be decrypted
+    bool lost = false;
     Fields fields() {
         return {
             {"name", &name, "The name of the master key. That of the cluster is empty.", kRequired},

@@ -53,9 +53,8 @@ struct NextLevel {
 // The state of a rolling upgrade.
 struct Releases {
     std::uint32_t level = 0;
-    std::optional<NextLevel> next_level{};  // null: no member knows a higher one
-    std::map<std::string, std::vector<std::string>>
-        releases{};  // the names of the nodes that run each
+    std::optional<NextLevel> next_level{};
+    std::map<std::string, std::vector<std::string>> releases{};
     Fields fields() {
         return {{"level", &level, "The level of the cluster."},
                 {"next_level", &next_level,
@@ -79,9 +78,9 @@ struct StopRequest {
 struct StopVerdict {
     bool can_stop = false;
     std::string reason{};
-    std::vector<std::string> nodes{};   // that would be stopped; empty if the leader did not say
+    std::vector<std::string> nodes{};
     std::optional<Releases> upgrade{};  // absent if the leader did not say
-    std::string not_checked{};          // what a yes does not cover
+    std::string not_checked{};
     Fields fields() {
         return {{"can_stop", &can_stop, "They can be stopped safely now."},
                 {"reason", &reason, "Why, or why not."},
@@ -101,7 +100,7 @@ runtime::Task<Result<NewLeader>> transfer_leadership(ClusterCall* node, NodeRequ
 
 struct RemoveRequest {
     std::string node{};
-    bool lost = false;  // give up the data that only this node has
+    bool lost = false;
     bool agreed = false;
     Fields fields() {
         return {{"node", &node, "The name of the node, or its id in hex.", kRequired},
@@ -117,7 +116,8 @@ struct EmptyNodeRemoval {
                 {"node_id", &node_id}};
     }
 };
-// What would be lost, because it is complete only on the lost node. The operator must confirm it
+// What would be lost, because it is complete only on the lost node: slots (shard positions in
+// placement groups) and blobs (the stored bytes of objects or parts). The operator must confirm it
 // with `agreed`.
 struct LossQuestion {
     std::uint32_t slots = 0;

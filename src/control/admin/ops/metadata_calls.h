@@ -23,7 +23,8 @@ inline runtime::Task<Result<Nothing>> commit(Call* node, proto::Command command,
     co_return Nothing{};
 }
 
-// Runs `read` on a linearizable view, on the thread pool at background priority.
+// Runs `read` on a linearizable view (a read snapshot of the metadata), on the thread pool at
+// background priority.
 template <class Answer>
 runtime::Task<Result<Answer>> read_on_pool(Call* node,
                                            std::function<Result<Answer>(const meta::View&)> read) {
@@ -35,8 +36,8 @@ runtime::Task<Result<Answer>> read_on_pool(Call* node,
     co_return answer;
 }
 
-// Plans a command from a view and commits it, as iam::change() does, and returns the plan's result.
-// `plan` may run more than once; its last result counts.
+// Lets `plan` build a command from a view, commits the command as iam::change() does, and returns
+// the result of `plan`. It may run more than once; its last result counts.
 template <class Answer>
 runtime::Task<Result<Answer>> plan_and_commit(
     Call* node, Caller caller,
@@ -52,7 +53,7 @@ runtime::Task<Result<Answer>> plan_and_commit(
     co_return answer;
 }
 
-// The same for a plan that only reads. Unlike read_on_pool(), it does not run at background
+// Runs `read` on a view, on the thread pool. Unlike read_on_pool(), it does not run at background
 // priority, because such a look-up precedes the revocation of rights.
 template <class Answer>
 runtime::Task<Result<Answer>> read_on_pool_urgently(

@@ -17,7 +17,7 @@ namespace hamster::admin {
 
 struct AskedNode {
     std::string name{};
-    std::optional<std::string> silent{};  // why the node has not replied; absent if it has
+    std::optional<std::string> silent{};
     std::optional<double> uptime_seconds{};
     Fields fields() {
         return {{"name", &name, "The name of the node."},
@@ -45,7 +45,7 @@ struct MetricValue {
 struct ClusterSeries {
     std::map<std::string, std::string> labels;
     std::optional<MetricValue> total;
-    std::map<std::string, MetricValue> nodes;  // by name
+    std::map<std::string, MetricValue> nodes;
     Fields fields() {
         return {{"labels", &labels, "The values of the labels, by name."},
                 {"total", &total, "The value for all nodes together."},
@@ -60,7 +60,7 @@ inline constexpr std::string_view kNoTotal = "none";
 
 struct ClusterMetric {
     std::string name;
-    std::string type;  // counter, gauge or histogram
+    std::string type;
     std::string help;
     std::string total;                  // how totals are formed: one of the three constants above
     std::vector<ClusterSeries> series;  // ordered by their labels
@@ -79,10 +79,10 @@ struct ClusterMetric {
 
 struct ClusterMetrics {
     std::string time;
-    std::optional<std::string> leader;  // if it is among the nodes that have answered
-    std::vector<AskedNode> nodes;       // ordered by name
+    std::optional<std::string> leader;
+    std::vector<AskedNode> nodes;  // ordered by name
     std::vector<double> bucket_bounds_seconds;
-    std::vector<ClusterMetric> metrics;  // ordered by name
+    std::vector<ClusterMetric> metrics;
     Fields fields() {
         return {{"time", &time, "When the metrics were gathered."},
                 {"leader", &leader, "The leader, if it is among the nodes that have answered.",
@@ -95,8 +95,8 @@ struct ClusterMetrics {
 };
 
 struct MetricsRequest {
-    std::vector<std::string> names{};  // the metrics whose names contain one of these; none: all
-    std::string node{};                // a name; empty: all members
+    std::vector<std::string> names{};
+    std::string node{};
     Fields fields() {
         return {
             {"names", &names, "Only metrics whose names contain one of these texts. None: all."},
@@ -108,7 +108,7 @@ runtime::Task<Result<ClusterMetrics>> get_metrics(MetricsCall* node, MetricsRequ
 struct HistorySeries {
     std::string name;
     std::string help;
-    std::vector<std::optional<double>> values;  // oldest first; null: no node knows
+    std::vector<std::optional<double>> values;
     Fields fields() {
         return {{"name", &name, "The name of the metric."},
                 {"help", &help, "What it measures."},
@@ -118,7 +118,7 @@ struct HistorySeries {
 };
 
 struct MetricsHistory {
-    std::string time;  // of the last value
+    std::string time;
     std::uint64_t step_seconds = 0;
     std::vector<AskedNode> nodes;
     std::vector<HistorySeries> series;
@@ -131,8 +131,8 @@ struct MetricsHistory {
 };
 
 struct HistoryRequest {
-    std::uint64_t seconds = 86'400;  // how far back: a minute to a day
-    std::string node{};              // a name; empty: all members
+    std::uint64_t seconds = 86'400;
+    std::string node{};
     Fields fields() {
         return {{"seconds", &seconds, "How far to look back: 60 to 86400."},
                 {"node", &node, "Ask only the member with this name. Empty: all."}};

@@ -22,8 +22,8 @@ struct Rollback {
     std::optional<std::string> time{};
     std::optional<std::string> to{};
     std::string node{};
-    std::string source{};  // backup, checkpoint or store
-    bool holds = false;    // the bucket is held because of it
+    std::string source{};
+    bool holds = false;
     std::optional<std::string> released{};
     Fields fields() {
         return {{"time", &time, "When the metadata went back.", kOrNull},
@@ -55,13 +55,13 @@ struct LockedVersion {
     std::string version_id{};
     bool latest = false;
     std::uint64_t size = 0;
-    bool locked = false;  // now
-    std::string mode{};   // GOVERNANCE, COMPLIANCE or empty
+    bool locked = false;
+    std::string mode{};
     std::optional<std::string> retain_until{};
     std::optional<std::string> retention_since{};
     bool legal_hold = false;
     std::optional<std::string> legal_hold_since{};
-    bool dated_ahead = false;  // its retention was set at a date still in the future
+    bool dated_ahead = false;
     Fields fields() {
         return {{"key", &key, "The key of the object."},
                 {"version_id", &version_id},
@@ -119,7 +119,6 @@ struct RetentionPage {
     std::vector<LockedVersion> versions{};
     std::optional<std::vector<Bypass>> bypasses{};
     std::optional<BucketHold> hold{};
-    // The setting max-retention, if it shortens the bucket's default retention.
     std::optional<std::string> default_cut_to{};
     std::optional<VersionCursor> next{};
     Fields fields() {
@@ -136,7 +135,7 @@ struct RetentionPage {
 runtime::Task<Result<RetentionPage>> get_retention_report(Call* node, RetentionRequest request);
 
 struct ReleaseRequest {
-    std::uint32_t rollbacks = 0;  // how many the operator was shown
+    std::uint32_t rollbacks = 0;
     std::string bucket{};
     Fields fields() {
         return {{"rollbacks", &rollbacks, "How many rollbacks GetBucketHold has shown to you.",
@@ -147,7 +146,7 @@ struct ReleaseRequest {
 runtime::Task<Result<Nothing>> release_bucket(Call* node, ReleaseRequest request);
 
 struct TimeRequest {
-    std::string time{};  // as the status shows it
+    std::string time{};
     Fields fields() {
         return {{"time", &time, "The time to accept, as the status shows it.", kRequired}};
     }

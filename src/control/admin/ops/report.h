@@ -38,7 +38,7 @@ struct NodeReport {
 
 struct BugReport {
     std::string time{};
-    std::vector<std::string> missing{};  // what is not in it, and why
+    std::vector<std::string> missing{};
     std::optional<Status> status{};
     std::optional<Settings> settings{};
     std::vector<NodeReport> nodes{};

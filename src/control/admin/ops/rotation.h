@@ -1,7 +1,8 @@
-// The admin operations that rotate the cluster secret, under which the secrets in the metadata are
-// sealed (encrypted), or the certificate authority that signs the nodes' certificates. They only
-// start the rotation, which the cluster carries out in the background; get_rotation() shows its
-// progress. Repeating a request during a rotation changes nothing.
+// The admin operations that rotate the cluster secret or the certificate authority that signs the
+// nodes' certificates. The cluster secret is the key that all members share; the secrets in the
+// metadata are sealed (encrypted) under it. The operations only start the rotation, which the
+// cluster carries out in the background; get_rotation() shows its progress. Repeating a request
+// during a rotation changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +19,8 @@ runtime::Task<Result<Nothing>> rotate_ca(ClusterCall* node, Nothing request);
 struct RotationProgress {
     // "secret" or "ca". Empty if no rotation is in progress and this node has dropped the old one.
     std::string what{};
-    bool in_use = true;          // the new secret or CA is in use
-    std::uint64_t resealed = 0;  // secrets in the metadata that are sealed under the new one
+    bool in_use = true;
+    std::uint64_t resealed = 0;
     std::vector<std::string> waits_for{};
     Fields fields() {
         return {

@@ -19,7 +19,7 @@ namespace hamster::admin {
 struct ResolveRequest {
     static constexpr std::string_view kActions[] = {"look", "compare", "restore", "discard"};
     std::string action = "look";
-    std::string path{};  // of one history; empty means all of this node
+    std::string path{};
     Fields fields() {
         return {Field("do", &action,
                       "`look` only answers. The others begin work: poll with `look` until "

@@ -39,12 +39,12 @@ struct LongerDefaults {
 
 struct Settings {
     std::string ownership;
-    std::string block_public_access;      // on or off
-    std::string max_retention;            // 90d, 10y or off
-    std::string feed_size{};              // 256MiB
-    std::string feed_age{};               // 90d
-    std::string cors_origins{};           // with commas, or off
-    std::string allow_public_policies{};  // this and the next two: on or off
+    std::string block_public_access;
+    std::string max_retention;
+    std::string feed_size{};
+    std::string feed_age{};
+    std::string cors_origins{};
+    std::string allow_public_policies{};
     std::string drop_first_slash{};
     std::string folders_as_buckets{};
     std::optional<LongerDefaults> longer_defaults{};
@@ -84,8 +84,6 @@ struct SettingRequest {
         kPublicPoliciesSetting, kFirstSlashSetting, kFoldersSetting};
     std::string name{};
     std::string value{};
-    // Confirms a change that drops feed records at once, or shortens the default retention of
-    // buckets.
     bool agreed = false;
     Caller caller = nullptr;
     Fields fields() {

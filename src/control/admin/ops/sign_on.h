@@ -37,11 +37,11 @@ std::optional<SignOnInfo> sign_on_of(const proto::Entity& provider);
 
 // An omitted field keeps its value.
 struct SignOnChange {
-    std::optional<std::string> client_id{};           // empty: ends single sign-on
-    std::optional<std::string> client_secret{};       // empty: the client is a public one
-    std::optional<std::vector<std::string>> roles{};  // names, in the order in which they are tried
-    std::optional<std::string> scopes{};              // with spaces; empty: the usual ones
-    std::optional<std::string> label{};               // empty: the host
+    std::optional<std::string> client_id{};
+    std::optional<std::string> client_secret{};
+    std::optional<std::vector<std::string>> roles{};
+    std::optional<std::string> scopes{};
+    std::optional<std::string> label{};
     [[nodiscard]] bool is_empty() const {
         return !client_id && !client_secret && !roles && !scopes && !label;
     }
@@ -63,7 +63,7 @@ iam::Outcome<std::string> change_sign_on(const meta::View& view, const iam::KeyM
                                          const SignOnChange& change, proto::Entity* provider);
 
 struct TokenRuleInfo {
-    std::string audience{};  // in a request, empty: each audience, and the client of the console
+    std::string audience{};
     std::string policy_claim{};
     std::vector<std::string> policies{};
     Fields fields() {

@@ -1,7 +1,9 @@
 // The admin operations behind `hamster status`, and the one that starts a scrub of this node's
 // disks. `NodeStatus` is computed only from what is on the local node, so it is available while the
 // cluster has no leader. get_status() adds the leader's view (cluster_status.h) and the alarms.
-// admin/descriptions/status.h documents the fields of the messages.
+//
+// A blob is the stored bytes of one object or part. It is erasure-coded into shards, which are
+// stored in large segment files. A slice is the piece of a shard that has its own checksum.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +26,7 @@ namespace hamster::admin {
 // Commands that were refused because rows of the metadata are inconsistent with each other.
 struct Contradictions {
     std::uint64_t count = 0;
-    bool recent = false;  // an alarm; with a count of 0, the metadata cannot be read
+    bool recent = false;
     std::optional<std::string> last{};
     std::string detail{};
     Fields fields() {
@@ -46,7 +48,7 @@ std::optional<std::string> recovered_to(const Backend& node);
 // `hamster retention release`.
 struct HeldBuckets {
     std::uint64_t count = 0;
-    std::vector<std::string> first{};  // the names of the first ones
+    std::vector<std::string> first{};
     Fields fields() {
         return {{"count", &count, "How many such buckets there are."},
                 {"first", &first, "The names of the first of them."}};
@@ -55,9 +57,9 @@ struct HeldBuckets {
 
 // One limit of a quota.
 struct NearlyFullQuota {
-    std::string of{};  // bucket or user
+    std::string of{};
     std::string name{};
-    std::string resource{};  // bytes or objects
+    std::string resource{};
     std::uint64_t used = 0;
     std::uint64_t limit = 0;
     Fields fields() {
@@ -74,7 +76,7 @@ struct NearlyFullQuota {
 // (admin/ops/store_copies.h).
 struct CopyStatus {
     bool isolated = false;
-    std::vector<std::string> held_back{};  // what it would send, for people
+    std::vector<std::string> held_back{};
     Fields fields() {
         return {{"isolated", &isolated, "The node was started with `-isolated`."},
                 {"held_back", &held_back,
@@ -84,8 +86,8 @@ struct CopyStatus {
 
 // A receiver of replicas has recently seen two senders that claim to be the same cluster.
 struct SecondSender {
-    bool is_this_store = false;  // this store was refused; if false, it is the receiver
-    std::string peer{};          // the receiver, or the id of the sending cluster
+    bool is_this_store = false;
+    std::string peer{};
     Fields fields() {
         return {{"is_this_store", &is_this_store,
                  "This store is the sender that was refused. False: it is the receiver."},
@@ -97,7 +99,7 @@ struct SecondSender {
 struct HistoryNotice {
     std::string node{};
     std::string path{};
-    std::string summary{};  // empty: it is being compared
+    std::string summary{};
     Fields fields() {
         return {{"node", &node, "The node that has found it."},
                 {"path", &path, "Where it lies on that node."},
@@ -111,38 +113,37 @@ struct NodeStatus {
     std::string node_id{};
     std::string node{};
     std::string version{};
-    std::uint32_t level = 0;  // the cluster's format level, as this node knows it
+    std::uint32_t level = 0;
     std::string state{};
     bool ready = false;
-    std::string not_ready{};  // why this node does not serve clients
+    std::string not_ready{};
     std::uint64_t uptime_seconds = 0;
     std::uint64_t buckets = 0;
     std::uint64_t objects = 0;
     std::uint64_t object_bytes = 0;
     std::uint64_t stored_bytes = 0;  // live in the shard store
-    std::uint64_t disk_bytes = 0;    // allocated by its segments
+    std::uint64_t disk_bytes = 0;
     std::uint64_t disk_free_bytes = 0;
     std::uint64_t disk_total_bytes = 0;
     bool full = false;
-    std::uint64_t garbage_blobs = 0;  // by the collector's last full walk
+    std::uint64_t garbage_blobs = 0;
     std::uint64_t garbage_bytes = 0;
     std::uint64_t corrupt_slices = 0;
-    std::uint64_t scrub_passes = 0;  // since the start
+    std::uint64_t scrub_passes = 0;
     std::uint32_t scrub_percent = 0;
     std::uint32_t disks_since_scrub = 0;
     std::uint64_t scrub_damaged_files = 0;
     std::string scrub_failure{};
-    std::uint64_t scrub_damaged_shards = 0;   // found since the start
+    std::uint64_t scrub_damaged_shards = 0;
     std::uint64_t repair_damaged_shards = 0;  // known now, and not yet handled by repair
     std::optional<std::uint64_t> shards_beyond_repair{};  // older releases do not say
     Contradictions contradictions{};
-    // The time of the metadata that a recovery went back to, as long as unknown shards are kept.
     std::optional<std::string> recovered_to{};
-    std::string time{};  // by the clocks of the cluster
+    std::string time{};
     bool encrypts_all = false;
     // A forward jump of the clocks that does not count towards object lock retention yet.
     std::uint64_t lock_seconds_behind = 0;
-    std::uint64_t dates_seconds_ahead = 0;  // how far new objects' dates are ahead of the clocks
+    std::uint64_t dates_seconds_ahead = 0;
     std::vector<RunningRestore> restores{};
     HeldBuckets held_buckets{};
     std::vector<NearlyFullQuota> nearly_full_quotas{};  // the fullest, kSurveyKeeps at most
@@ -150,7 +151,7 @@ struct NodeStatus {
     std::optional<FeedExtent> feed{};  // the change feed; absent at too low a format level
     std::string s3{};
     std::string admin{};
-    std::optional<SiteStatus> site{};  // null: it is not paired
+    std::optional<SiteStatus> site{};
     std::optional<CopyStatus> copy{};
     std::vector<SecondSender> second_senders{};
     std::vector<HistoryNotice> second_histories{};
@@ -250,7 +251,7 @@ struct Status {
 runtime::Task<Result<Status>> get_status(WholeNodeCall* call, Nothing request);
 
 struct Scrub {
-    std::uint64_t scrub_passes = 0;  // the value that the status will show when this scrub is over
+    std::uint64_t scrub_passes = 0;
     Fields fields() {
         return {
             {"scrub_passes", &scrub_passes, "What the status will say when this scrub is over."}};

@@ -23,7 +23,7 @@ Result<std::vector<SecondSender>> second_senders(const meta::View& view, std::ui
 
 struct ConfirmedMove {
     bool was_copy = false;
-    std::vector<std::string> not_told{};  // members that were not notified, with the reasons
+    std::vector<std::string> not_told{};
     Fields fields() {
         return {
             {"was_copy", &was_copy, "The store counted as a copy until now."},

@@ -1,6 +1,7 @@
-// The admin operation behind `hamster objects`, which lists the object versions that are at risk or
-// cannot be read. Each call scans one page of all versions in the cluster and returns those that
-// match, so a page may be empty and still have a next one. Clients continue until `next` is null.
+// The admin operation behind `hamster objects`, which lists the object versions that cannot be
+// read, or are at risk: unreadable if one more shard is lost. Each call scans one page of all
+// versions in the cluster and returns those that match, so a page may be empty and still have a
+// next one. Clients continue until `next` is null.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,7 @@ struct ObjectCursor {
 
 struct UnsafeRequest {
     bool at_risk = false;
-    bool lost = false;  // all that cannot be read
+    bool lost = false;
     std::optional<ObjectCursor> after{};
     Fields fields() {
         return {{"at_risk", &at_risk, "List the versions that are at risk."},
@@ -43,8 +44,8 @@ struct UnsafeObject {
     std::string version_id{};
     bool latest = false;
     std::uint64_t size = 0;
-    std::string state{};                    // at-risk, unavailable, no-key or lost
-    std::optional<std::string> accepted{};  // when the operator accepted the loss
+    std::string state{};
+    std::optional<std::string> accepted{};
     Fields fields() {
         return {{"bucket", &bucket},
                 {"key", &key, "The key of the object."},

@@ -17,7 +17,7 @@ namespace hamster::admin {
 // An absent field means no limit.
 struct QuotaLimits {
     std::optional<std::uint64_t> bytes{};
-    std::optional<std::uint64_t> objects{};  // versions, without delete markers
+    std::optional<std::uint64_t> objects{};
     std::optional<std::uint64_t> requests_per_second{};
     std::optional<std::uint64_t> bytes_per_second{};
     Fields fields() {
@@ -33,13 +33,13 @@ struct QuotaLimits {
     }
 };
 
-// Of a bucket, or of all buckets of an owner.
+// The usage of one bucket, or of all buckets of an owner.
 struct UsageRow {
     std::string name{};
-    std::optional<std::string> owner{};      // of a bucket
-    std::optional<std::uint64_t> buckets{};  // of an owner
+    std::optional<std::string> owner{};
+    std::optional<std::uint64_t> buckets{};
     std::uint64_t objects = 0;
-    std::uint64_t versions = 0;  // without delete markers
+    std::uint64_t versions = 0;
     std::uint64_t delete_markers = 0;
     std::uint64_t uploads = 0;
     std::uint64_t bytes = 0;
@@ -101,8 +101,8 @@ struct UsagePage {
     }
 };
 struct UsageRequest {
-    std::optional<std::string> bucket{};  // only this one
-    std::optional<std::string> owner{};   // only this one, or its buckets
+    std::optional<std::string> bucket{};
+    std::optional<std::string> owner{};
     std::optional<std::string> after{};
     Fields fields() {
         return {{"bucket", &bucket,
@@ -111,13 +111,13 @@ struct UsageRequest {
                 {"after", &after}};
     }
 };
-// In name order.
+// Lists the buckets in name order.
 runtime::Task<Result<UsagePage>> list_bucket_usage(Call* node, UsageRequest request);
 // Lists the owners that have a bucket or a quota, in no particular order.
 runtime::Task<Result<UsagePage>> list_owner_usage(Call* node, UsageRequest request);
 
 struct QuotaInfo {
-    std::string of{};  // bucket or user
+    std::string of{};
     std::string name{};
     QuotaLimits limits{};
     std::uint64_t used_bytes = 0;
@@ -158,7 +158,7 @@ struct QuotaChange {
     using Listed = QuotaInfo;
     QuotaHolder holder{};
     QuotaLimits set{};
-    std::vector<std::string> remove{};  // names of limits
+    std::vector<std::string> remove{};
     Fields fields() {
         return {flattened(&holder), flattened(&set),
                 Field("remove", &remove, "The limits to take away.").one_of(names_of_limits())};

@@ -61,7 +61,7 @@ struct UserKey {
     }
 };
 struct UserKeyList {
-    std::vector<UserKey> keys{};  // by user, the oldest first
+    std::vector<UserKey> keys{};
     Fields fields() {
         return {{"keys", &keys, "The lasting keys, by user, the oldest first. Not those of root."}};
     }
@@ -82,7 +82,7 @@ runtime::Task<Result<UserKeyList>> list_user_keys(Call* node, UserKeysRequest re
 
 struct KeyRenaming {
     std::string access_key_id{};
-    std::string key_name{};  // empty: none
+    std::string key_name{};
     Fields fields() {
         return {{"access_key_id", &access_key_id, "The id of the key pair.", kRequired},
                 {"key_name", &key_name,

@@ -36,8 +36,7 @@ struct UserInfo {
     bool disabled = false;
     std::string created{};
     std::vector<std::string> access_key_ids{};
-    std::map<std::string, KeyLimitsInfo>
-        key_limits{};  // by access key id, for the keys that have any
+    std::map<std::string, KeyLimitsInfo> key_limits{};
     Fields fields() {
         return {{"name", &name, "The name of the user."},
                 {"user_id", &user_id, "It tells users apart who had the same name."},
@@ -48,7 +47,7 @@ struct UserInfo {
     }
 };
 struct UserList {
-    std::vector<UserInfo> users{};  // in the order of their names
+    std::vector<UserInfo> users{};
     Fields fields() { return {{"users", &users, "All users but root, by name."}}; }
 };
 runtime::Task<Result<UserList>> list_users(UsersCall* node, Nothing request);
@@ -60,7 +59,7 @@ struct UserRequest {
     Fields fields() { return {{"name", &name, "The name of the user.", kRequired}}; }
 };
 struct NewKeyPair {
-    std::string name{};  // of the user
+    std::string name{};
     std::string access_key_id{};
     std::string secret_access_key{};
     std::optional<std::string> warning{};
@@ -117,7 +116,7 @@ runtime::Task<Result<EnabledUser>> enable_user(UsersCall* node, UserRequest requ
 runtime::Task<Result<EndedKeys>> delete_user(UsersCall* node, UserRequest request);
 
 struct KeyRequest {
-    std::string name{};  // of the user
+    std::string name{};
     std::optional<std::string> expires{};
     std::optional<std::string> policy{};
     std::optional<std::string> key_name{};
@@ -134,7 +133,8 @@ struct KeyRequest {
     }
 };
 runtime::Task<Result<NewKeyPair>> create_key(UsersCall* node, KeyRequest request);
-// The same on a route of its own. An older node, which would ignore the limits, refuses this route.
+// Does what create_key() does, on a route of its own. An older node, which would ignore the limits,
+// refuses this route.
 runtime::Task<Result<NewKeyPair>> create_limited_key(UsersCall* node, KeyRequest request);
 
 struct RevokeRequest {
@@ -149,7 +149,7 @@ runtime::Task<Result<EndedKeys>> revoke_key(UsersCall* node, RevokeRequest reque
 runtime::Task<Result<EndedKeys>> revoke_key_with_made(UsersCall* node, RevokeRequest request);
 
 // Builds the command of disable_user() and enable_user(), for iam::change(). Fails with
-// NoSuchEntity.
+// NoSuchEntity if there is no such user.
 iam::Outcome<> plan_disabling(const meta::View& view, std::string_view name, bool disabled,
                               std::uint64_t now_ms, proto::Command* command);
 

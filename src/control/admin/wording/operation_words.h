@@ -7,8 +7,8 @@
 namespace hamster::admin::wording {
 
 struct OperationWords {
-    // They hold for a request whose argument `do` has this value, or with "off" for one that has
-    // that switch. Empty: for all other requests.
+    // The words apply to a request whose argument `do` has this value; "off" also matches a request
+    // with the switch `off`. An empty mode stands for all other requests.
     std::string_view mode;
     std::string_view words;  // {} stands for what the operation was about
     // If the request had `argument`, `more_words` follow, with its value in place of their {}.

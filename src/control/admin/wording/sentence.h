@@ -25,7 +25,7 @@ struct Phrase {
     // - "keys": a number of object keys, which the console calls files.
     std::string kind{};
     std::string text{};
-    std::optional<bool> is_detail{};  // the sentence is true without it
+    std::optional<bool> is_detail{};
     Fields fields() {
         return {Field("kind", &kind,
                       "How to show this piece of a sentence. `words` are Hamster's own, `time` is "

@@ -4,7 +4,8 @@
 //
 // All changes are first simulated (plan.h); if one would be refused, none is made. They are then
 // committed one by one, so a later failure leaves some made, and applying again continues. Several
-// nodes may apply at once (docs/adr/0089). Runs on the control loop.
+// nodes may apply at once (docs/adr/0089). Runs on the control loop, the node's one event loop for
+// Raft and background work.
 #pragma once
 
 #include <cstddef>
@@ -62,7 +63,6 @@ struct ApplyRequest {
     static constexpr std::size_t kMaxBodyBytes = 32U
                                                  << 20U;  // the longest file as JSON, and secrets
     std::string text{};
-    // the values of the file's env: and file: references
     std::map<std::string, std::string> secrets{};
     std::string source{};
     bool dry_run = false;

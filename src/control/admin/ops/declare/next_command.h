@@ -1,7 +1,7 @@
 // The reconciliation step of `hamster apply` (apply.h). For one resource of a declaration,
-// next_command() compares it with a view of the metadata and returns the next Raft command that
-// brings the store closer to it. It is called again after each command, until there is none. Each
-// command leaves a valid state, so a run may stop after any of them.
+// next_command() compares it with a view (a read snapshot) of the metadata and returns the next
+// Raft command that brings the store closer to it. It is called again after each command, until
+// there is none. Each command leaves a valid state, so the caller may stop after any of them.
 //
 // The functions have no effect except that they draw new ids and nonces. They can read many rows,
 // so do not call them on an event loop.
@@ -38,7 +38,8 @@ struct DeclarationIndex {
                                        const declaration::Declaration& declaration);
 };
 
-// The inputs and the collected warnings of one attempt to plan a resource's command.
+// The inputs and the collected warnings of one attempt to plan a resource's command, that is, to
+// build it from a view without committing it.
 struct PlanContext {
     Backend* node;
     const declaration::Declaration* declaration;
@@ -54,9 +55,9 @@ struct PlanContext {
     std::set<std::string> may_pass_retention_limit{};  // the buckets that need this deferral
     std::shared_ptr<const DeclarationIndex> survey{};
 
-    // object() reports something that earlier releases accepted. It is an error, but only a warning
-    // at a node's start. With `kAtStartOrForced`, -force also makes it a warning: a store can reach
-    // that state by itself, and its export must be applicable.
+    // object() raises an objection to something that earlier releases accepted. It is an error, but
+    // only a warning at a node's start. With `kAtStartOrForced`, -force also makes it a warning: a
+    // store can reach that state by itself, and its export must be applicable.
     enum class WarnOnly : std::uint8_t { kAtStart, kAtStartOrForced };
     iam::Outcome<> object(std::string why, WarnOnly warn_only);
     // For a policy that changes: refuses what access::check_mistakes() finds. A start only warns.

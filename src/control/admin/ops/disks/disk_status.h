@@ -1,6 +1,10 @@
 // The status of each disk of a member, for `hamster status`, `hamster disk list` and the alarms. It
 // joins the disk's row in the metadata with the health that its node has reported, and has the
-// texts that describe a disk to people. admin/descriptions/disks.h documents the fields. No I/O.
+// texts that describe a disk to people. No I/O.
+//
+// A disk is a directory that a node stores in, and its device is the hardware below it. The layout
+// assigns slots to disks; a slot is one shard position in a placement group of blobs (object
+// bodies).
 #pragma once
 
 #include <cstdint>
@@ -21,7 +25,7 @@ struct DiskStatus {
                                                     "missing", "opening",  "unknown"};
     static constexpr std::string_view kStates[] = {"joining", "active",     "draining", "drained",
                                                    "dead",    "rebuilding", "rebuilt"};
-    std::string disk{};  // "n1/d3"
+    std::string disk{};
     std::string disk_id{};
     std::string path{};
     std::string device{};
@@ -30,29 +34,29 @@ struct DiskStatus {
     bool rotational = false;
     std::string health{};  // of the device; unknown: its node is down
     std::string reason{};
-    std::string state{};  // in the layout; dead: given up, but there is no place for its shards
+    std::string state{};
     std::uint64_t out_seconds = 0;
-    std::string waits_for{};  // what its rebuilding waits for
+    std::string waits_for{};
     std::uint64_t capacity_bytes = 0;
-    std::uint64_t unused_bytes = 0;  // stay empty when the other disks are full
+    std::uint64_t unused_bytes = 0;
     std::optional<std::uint64_t> stored_bytes{};
     std::optional<std::uint64_t> free_bytes{};
     std::optional<std::uint64_t> total_bytes{};
     bool full = false;
-    std::uint32_t slots = 0;       // its places for shards in the layout
-    std::uint32_t slots_owed = 0;  // assigned elsewhere, but not copied yet
-    std::uint64_t blobs = 0;       // that only this disk holds
+    std::uint32_t slots = 0;
+    std::uint32_t slots_owed = 0;
+    std::uint64_t blobs = 0;
     std::uint64_t shards_to_come = 0;
     std::uint64_t bytes_to_come = 0;
     std::uint64_t beyond_repair = 0;
     std::uint32_t scrub_percent = 0;
-    std::string replaces{};  // names of disks
+    std::string replaces{};
     std::string replaced_by{};
     std::vector<std::string> same_device_as{};
-    bool mirror = false;     // it has a current copy of the node's metadata
-    bool has_store = false;  // the metadata store is on it
-    bool unnamed = false;    // the command line of its node does not name its path
-    bool read_only = false;  // it has failed, but its shards are read
+    bool mirror = false;
+    bool has_store = false;
+    bool unnamed = false;
+    bool read_only = false;
 
     [[nodiscard]] bool is_out() const {
         return health == "hangs" || health == "failed" || health == "missing";
@@ -111,13 +115,13 @@ struct DiskStatus {
 struct MirrorStatus {
     std::uint32_t wanted = 0;
     std::uint32_t current = 0;
-    std::uint32_t survives = 0;        // further device failures that the metadata survives
-    std::uint32_t starts_without = 0;  // further failures with which the node still starts
+    std::uint32_t survives = 0;
+    std::uint32_t starts_without = 0;
     std::string trouble{};
     bool wants_own_devices = false;
     std::string fast_dir{};
     std::string fast_dir_trouble{};
-    std::map<std::string, std::string> unused_paths{};  // with the reasons
+    std::map<std::string, std::string> unused_paths{};
     Fields fields() {
         return {{"wanted", &wanted, "On how many disks the node wants its metadata."},
                 {"current", &current, "On how many it is."},
@@ -136,7 +140,7 @@ struct MirrorStatus {
 
 MirrorStatus mirror_status(const proto::MirrorHealth& told);
 
-// "n1/d3"; also for the only disk of a node.
+// Returns a name such as "n1/d3", also for the only disk of a node.
 std::string name_of_disk(std::string_view node, std::uint32_t number);
 bool is_out_of_use(const proto::DiskHealth& disk);
 

@@ -1,6 +1,7 @@
 // The admin operations behind `hamster disk`: list, add, replace, drain and remove the disks of any
-// member, and overrule the verdict that a disk is dying. Work that only the disk's node can do is
-// forwarded to it (own_disks.h).
+// member, and overrule the verdict that a disk is dying. A disk is a directory that a node stores
+// in, and its device is the hardware below it. Work that only the disk's node can do is forwarded
+// to it (own_disks.h).
 //
 // A request names a disk as "n1/d3" or by its id; or as "d3" or by its path, together with `node`.
 // An empty `node` means the node that receives the request.
@@ -47,7 +48,7 @@ struct NodeDisks {
 struct DiskList {
     std::vector<NodeDisks> nodes{};
     std::optional<LayoutStatus> layout{};
-    std::string incomplete{};  // why only the local node is listed, without layout data
+    std::string incomplete{};
     Fields fields() {
         return {{"nodes", &nodes, "The nodes with their disks."},
                 {"layout", &layout, "How objects are spread over the disks. Null without a leader.",
@@ -111,7 +112,7 @@ struct AddedDisk {
     std::string serial{};
     std::uint64_t capacity_bytes = 0;
     std::string replaces{};
-    bool unnamed = false;  // the node's command line does not name the path
+    bool unnamed = false;
     Fields fields() {
         return {
             {"disk", &disk,
@@ -132,7 +133,7 @@ runtime::Task<Result<AddedDisk>> add_disk(DiskCall* node, AddDiskRequest request
 struct ReplaceDiskRequest {
     std::string node{};
     std::string disk{};
-    std::string path{};  // empty: where the old one was
+    std::string path{};
     bool same_device = false;
     Caller caller = nullptr;
     Fields fields() {
@@ -167,7 +168,7 @@ struct DiskDrain {
     std::string disk{};
     std::string disk_id{};
     bool draining = false;
-    std::optional<DrainQuestion> question{};  // if set, nothing was done; repeat with `agreed`
+    std::optional<DrainQuestion> question{};
     Fields fields() {
         return {
             {"disk", &disk,
@@ -195,7 +196,7 @@ runtime::Task<Result<DiskDrain>> undrain_disk(DiskCall* node, DiskRequest reques
 struct RemoveDiskRequest {
     std::string node{};
     std::string disk{};
-    bool lost = false;  // give up the data that only this disk has
+    bool lost = false;
     bool agreed = false;
     Fields fields() {
         return {
@@ -211,7 +212,7 @@ struct DiskRemoval {
     std::string disk_id{};
     std::string path{};
     bool removed = false;
-    std::optional<LossQuestion> question{};  // if set, nothing was done; repeat with `agreed`
+    std::optional<LossQuestion> question{};
     Fields fields() {
         return {
             {"disk", &disk,
@@ -233,7 +234,7 @@ struct AcceptDiskRequest {
 };
 struct AcceptedDisk {
     std::string node{};
-    std::string was_degraded{};  // why; empty: it was not
+    std::string was_degraded{};
     std::optional<std::string> disk{};
     Fields fields() {
         return {

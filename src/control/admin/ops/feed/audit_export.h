@@ -18,24 +18,24 @@ struct AuditExportState {
     bool is_on = false;
     std::string bucket{};  // empty: there has never been an export
     std::string prefix{};
-    std::string url{};  // empty: this cluster
+    std::string url{};
     std::string region{};
     std::string access_key_id{};
     bool is_virtual_hosted = false;
     bool has_ca = false;
-    std::string retain{};  // 90d, 7y; empty: the default retention of the bucket
-    std::string mode{};    // GOVERNANCE or COMPLIANCE; empty: the bucket's default
+    std::string retain{};
+    std::string mode{};
     std::string public_key{};
-    std::uint64_t exported_to = 0;  // the sequence of the last record that has arrived
+    std::uint64_t exported_to = 0;
     std::optional<std::string> exported_at{};
     std::uint64_t waiting = 0;
     std::optional<std::string> waiting_since{};
-    std::uint64_t lost = 0;  // records that the change feed dropped before their export
+    std::uint64_t lost = 0;
     std::string error{};
     std::optional<std::string> failing_since{};
-    std::string stream_error{};  // why the responding node's own records do not arrive
+    std::string stream_error{};
     // These two are set only in the response to a change.
-    std::string locked_for{};  // the lock of the test file, such as "COMPLIANCE 7y"
+    std::string locked_for{};
     std::vector<std::string> warnings{};
     Fields fields() {
         return {
@@ -77,14 +77,14 @@ struct AuditExportRequest {
     std::string bucket{};
     std::string prefix{};  // a folder: it gets a slash at its end
     std::string retain{};
-    std::string mode{};  // with `retain`; empty: COMPLIANCE
-    std::string url{};   // empty: this cluster. All below are for another store
+    std::string mode{};
+    std::string url{};  // empty: this cluster. All below are for another store
     std::string access_key_id{};
     std::string secret_access_key{};
     std::string region{};  // empty: the one that the store names, else us-east-1
-    std::string ca{};      // PEM
+    std::string ca{};
     bool is_virtual_hosted = false;
-    bool keep_ca = false;  // without `ca`, the stored one stays
+    bool keep_ca = false;
     Fields fields() {
         return {
             {"bucket", &bucket, "The locked bucket that gets the files.", kRequired},

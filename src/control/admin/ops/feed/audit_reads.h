@@ -28,7 +28,7 @@ struct AuditReadsRequest {
 struct AuditReads {
     std::string bucket;
     bool on = false;
-    bool has_export = false;  // without one, nothing is recorded
+    bool has_export = false;
     Fields fields() {
         return {{"bucket", &bucket},
                 {"on", &on, "The bucket asks for a record of each read."},

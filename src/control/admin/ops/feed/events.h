@@ -61,7 +61,7 @@ struct AuditRecord {
     Text details{};
     Text error{};
     std::optional<std::uint64_t> count{};
-    Text origin_version{};  // the id that clients see, if it is not `version_id`
+    Text origin_version{};
     std::string chain{};
     Fields fields() {
         return {
@@ -111,10 +111,10 @@ struct AuditRecord {
 // What the feed holds.
 struct FeedExtent {
     std::uint64_t records = 0;
-    std::uint64_t first_sequence = 0;  // these two are 0 if it is empty
+    std::uint64_t first_sequence = 0;
     std::uint64_t last_sequence = 0;
-    std::optional<std::string> oldest{};  // the time of the first record
-    bool has_dropped = false;             // there were older records
+    std::optional<std::string> oldest{};
+    bool has_dropped = false;
     std::uint64_t bytes = 0;
     std::uint64_t max_bytes = 0;
     std::uint64_t max_age_seconds = 0;
@@ -130,18 +130,18 @@ struct FeedExtent {
             {"max_age_seconds", &max_age_seconds, "The setting `feed-age`."}};
     }
 };
-// Needs only a few reads. Fails as needs_feed() does.
+// Needs only a few reads. Fails with `kPrecondition` if the cluster has no feed yet.
 Result<FeedExtent> feed_extent(const meta::View& view);
 
 inline constexpr std::uint64_t kMaxRecordsInAnswer = 1000;
 inline constexpr std::uint64_t kMaxEventWaitSeconds = 20;  // below kConnectionDeadline
 
 struct EventsRequest {
-    std::uint64_t from = 0;  // the first sequence that is wanted; 0: the oldest record
-    bool from_now = false;   // only what happens after this request
+    std::uint64_t from = 0;
+    bool from_now = false;
     std::string bucket{};
     std::uint64_t limit = kMaxRecordsInAnswer;
-    std::uint64_t wait_seconds = 0;  // long polling: how long to wait if there is no record
+    std::uint64_t wait_seconds = 0;
     // Without this, a `FeedBreak` is an error, so that a program that does not handle breaks cannot
     // read past one.
     bool report_breaks = false;
@@ -161,9 +161,8 @@ struct EventsRequest {
 };
 // Why a reader cannot simply continue from its position, for example because records were dropped.
 struct FeedBreak {
-    std::string reason{};      // gap, recovered, ahead or unreadable
-    std::uint64_t missed = 0;  // records that the reader does not get
-    // After a recovery: the records that it has seen from this sequence on were undone.
+    std::string reason{};
+    std::uint64_t missed = 0;
     std::optional<std::uint64_t> undone_from{};
     std::string message{};
     Fields fields() {
@@ -176,11 +175,11 @@ struct FeedBreak {
     }
 };
 struct Events {
-    std::vector<AuditRecord> records{};   // oldest first
-    std::uint64_t next = 0;               // the `from` of the next request
-    bool more = false;                    // further records are available already
-    std::optional<FeedBreak> broken{};    // if set, there are no records, and `next` is past it
-    std::optional<bool> bucket_exists{};  // if the request names one
+    std::vector<AuditRecord> records{};
+    std::uint64_t next = 0;
+    bool more = false;
+    std::optional<FeedBreak> broken{};
+    std::optional<bool> bucket_exists{};
     Fields fields() {
         return {{"records", &records, "The records, the oldest first."},
                 {"next", &next, "The `from` of the next request."},
@@ -203,15 +202,15 @@ struct AuditRequest {
     std::string key{};
     std::string prefix{};
     std::string version_id{};
-    std::vector<std::string> kinds{};  // one of these kinds, or groups of kinds
+    std::vector<std::string> kinds{};
     std::string subject{};
     std::string cause{};
     std::string operation{};
     std::string since{};  // these two as base::parse_point_in_time() reads them
-    std::string until{};  // before this moment; a day without a time counts as a whole
+    std::string until{};
     std::uint64_t limit = 100;
-    std::optional<std::uint64_t> before{};  // the `next` of the last answer
-    bool sentences = false;  // this and `csv` request the response fields of the same names
+    std::optional<std::uint64_t> before{};
+    bool sentences = false;
     bool csv = false;
     Fields fields() {
         return {
@@ -237,18 +236,15 @@ struct AuditRequest {
     }
 };
 struct AuditPage {
-    std::vector<AuditRecord> records{};  // newest first
-    // Null when the search has ended. A page without records may still have a next one.
+    std::vector<AuditRecord> records{};
     std::optional<std::uint64_t> next{};
-    std::optional<std::string> reached{};  // with `next`: how far back it has searched
-    std::uint64_t unreadable = 0;          // damaged records that were skipped
-    // The request's `since` and `until` as absolute times. Send these for the next page.
+    std::optional<std::string> reached{};
+    std::uint64_t unreadable = 0;
     std::optional<std::string> since{};
     std::optional<std::string> until{};
     FeedExtent feed{};
-    std::vector<std::string> recoveries{};  // their times: records just before them may be missing
-    std::optional<bool> bucket_exists{};    // if the request names one
-    // The same records in other forms. The CSV has a header unless the request has `before`.
+    std::vector<std::string> recoveries{};
+    std::optional<bool> bucket_exists{};
     std::optional<std::vector<Sentence>> sentences{};
     std::optional<std::string> csv{};
     Fields fields() {

@@ -22,13 +22,13 @@ namespace hamster::admin {
 // Counts keys by their outcome. Those in the last three counts cannot be restored, and are left as
 // they are.
 struct RestoreCounts {
-    std::uint64_t restored = 0;        // get their old version back, as a new one
-    std::uint64_t restored_bytes = 0;  // of these versions; they count as usage, but take no space
-    std::uint64_t deleted = 0;         // did not exist then, and get a delete marker
-    std::uint64_t unchanged = 0;       // are already as they were
-    std::uint64_t removed = 0;         // their version of that time was permanently deleted
-    std::uint64_t lost = 0;            // their version of that time cannot be read any more
-    std::uint64_t written = 0;         // changed after the restore began; 0 in a preview
+    std::uint64_t restored = 0;
+    std::uint64_t restored_bytes = 0;
+    std::uint64_t deleted = 0;
+    std::uint64_t unchanged = 0;
+    std::uint64_t removed = 0;
+    std::uint64_t lost = 0;
+    std::uint64_t written = 0;  // changed after the restore began; 0 in a preview
     Fields fields() {
         return {
             {"restored", &restored, "Keys that get their old version back, as a new one."},
@@ -50,7 +50,7 @@ struct RestoreCounts {
 // A key that differs from its state at the target time.
 struct RestoreKey {
     std::string key{};
-    std::string outcome{};  // restored, deleted, removed, lost or written: as in RestoreCounts
+    std::string outcome{};
     // The rest is set only in a preview. These three describe the version of that time, if there
     // was one.
     std::optional<std::string> version_id{};
@@ -87,24 +87,20 @@ struct RestoreReport {
 
 // One page; the counts of all pages add up. A page may be empty and still have a next one.
 struct RestorePreview {
-    std::string to{};  // in UTC
+    std::string to{};
     std::uint64_t seconds_ago = 0;
     RestoreCounts counts{};
-    std::vector<RestoreKey> keys{};  // all of this page that are not unchanged
-    std::uint64_t expiring = 0;      // restored keys that a lifecycle rule will delete within a day
-    // Restored keys whose old version has a legal hold or an active retention. The new version does
-    // not inherit it.
+    std::vector<RestoreKey> keys{};
+    std::uint64_t expiring = 0;
     std::uint64_t locked_before = 0;
     // The change feed has no record of permanent deletions before this time. A key whose version
     // was deleted then gets an older one, or a delete marker. Null if the feed reaches back far
     // enough.
     std::optional<std::string> unknown_before{};
-    bool expires_old_versions = false;  // by a lifecycle rule, which limits the time to undo
-    bool locks_new_versions = false;    // the bucket has a default retention
-    bool has_quota = false;             // the bucket or its owner has one; a restore may exceed it
+    bool expires_old_versions = false;
+    bool locks_new_versions = false;
+    bool has_quota = false;
     std::optional<std::string> next{};
-    // The summary of all pages. The last page has it, if it is the only one or the request has
-    // `so_far`.
     std::optional<RestoreReport> report{};
     Fields fields() {
         return {{"to", &to, "The moment to which it goes back, in UTC.", kRequired},
@@ -132,11 +128,10 @@ struct RestorePreview {
 };
 struct RestorePreviewRequest {
     std::string bucket{};
-    // A date, or how long ago: 2h. For further pages, and to begin, send the `to` of the answer.
     std::string to{};
     std::string prefix{};
-    std::optional<std::string> after{};      // the `next` of the page before; it may be empty
-    std::optional<RestorePreview> so_far{};  // the sum of the pages before, for `report`
+    std::optional<std::string> after{};  // the `next` of the page before; it may be empty
+    std::optional<RestorePreview> so_far{};
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
                 {"to", &to,
@@ -157,17 +152,16 @@ struct RestoreJob {
     std::string bucket{};
     std::string prefix{};
     std::string to{};
-    std::string asked{};  // `to` as it was typed
-    // running, done, stopped, or suspended: it ended because versioning was suspended.
+    std::string asked{};
     std::string state{};
-    std::string user{};   // who began it
-    std::string began{};  // a restore to this time undoes it
+    std::string user{};
+    std::string began{};
     std::optional<std::string> ended{};
-    RestoreCounts counts{};              // so far
-    std::uint64_t expected_keys = 0;     // of all outcomes together, by the preview; 0: not known
-    std::vector<RestoreKey> left_out{};  // the first ten
-    std::optional<std::string> unknown_before{};  // as in RestorePreview
-    bool exact = false;                           // done; no key is left out, and nothing unknown
+    RestoreCounts counts{};  // so far
+    std::uint64_t expected_keys = 0;
+    std::vector<RestoreKey> left_out{};
+    std::optional<std::string> unknown_before{};
+    bool exact = false;
     Fields fields() {
         return {{"id", &id, "The id of the restore."},
                 {"bucket", &bucket},
@@ -197,8 +191,8 @@ struct BeginRestoreRequest {
     std::string bucket{};
     std::string to{};
     std::string prefix{};
-    std::string asked{};              // `to` as it was typed, only for display; empty: `to`
-    std::uint64_t expected_keys = 0;  // only to show progress
+    std::string asked{};  // `to` as it was typed, only for display; empty: `to`
+    std::uint64_t expected_keys = 0;
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
                 {"to", &to,
@@ -243,7 +237,7 @@ runtime::Task<Result<LastRestore>> stop_restore(FeedCall* node, RestoreRequest r
 struct RunningRestore {
     std::string bucket{};
     std::string to{};
-    std::uint64_t keys = 0;  // so far
+    std::uint64_t keys = 0;
     std::uint64_t expected_keys = 0;
     Fields fields() {
         return {{"bucket", &bucket},

@@ -24,15 +24,15 @@ namespace hamster::admin {
 
 // The counts are of events for a webhook, and of records for the export.
 struct TargetStatus {
-    std::string name{};  // the audit export is named "(audit)"
-    std::string url{};   // without what may be secret in it
+    std::string name{};
+    std::string url{};
     std::uint64_t waiting = 0;
-    std::uint64_t oldest_seconds = 0;  // how long the oldest of them has waited
+    std::uint64_t oldest_seconds = 0;
     // The backlog as a percentage of the feed's size limit. At 100, the oldest waiting record is
     // dropped.
     std::uint64_t feed_percent = 0;
     std::optional<std::string> last_arrived{};
-    std::string error{};  // why delivery fails; empty if it works
+    std::string error{};
     std::uint64_t failing_seconds = 0;
     std::uint64_t skipped = 0;
     std::uint64_t lost = 0;

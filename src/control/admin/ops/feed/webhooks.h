@@ -19,8 +19,8 @@ struct Context;
 
 namespace hamster::admin {
 
-// Fails with `kInvalid`. The error does not quote the name, which may be a secret URL in the wrong
-// argument.
+// Fails with `kInvalid` if the name is not allowed. The error does not quote the name, which may be
+// a secret URL in the wrong argument.
 Result<void> check_webhook_name(std::string_view name);
 
 // The buckets whose notification rules name a webhook.
@@ -37,13 +37,13 @@ struct WebhookBuckets {
 struct WebhookInfo {
     TargetStatus status{};
     std::string arn{};
-    std::string dialect{};  // aws or minio
+    std::string dialect{};
     bool has_token = false;
     bool is_signed = false;
     bool has_ca = false;
     std::string created{};
     std::uint64_t delivered = 0;
-    std::optional<std::uint64_t> oldest_sequence{};  // of the first event that waits
+    std::optional<std::uint64_t> oldest_sequence{};
     WebhookBuckets buckets{};
     Fields fields() {
         return {flattened(&status),
@@ -72,12 +72,12 @@ struct WebhookRequest {
     static constexpr std::string_view kDialects[] = {"aws", "minio"};
     using Listed = WebhookInfo;
     std::string name{};
-    std::optional<std::string> url{};             // a new webhook needs it
-    std::optional<std::string> dialect{};         // the event format: aws (the default) or minio
-    std::optional<std::string> token{};           // for the header Authorization
-    std::optional<std::string> signing_secret{};  // whsec_ and base64
-    bool make_signing_secret = false;             // generate one and return it
-    std::optional<std::string> ca{};              // PEM; the wrong file may hold a key
+    std::optional<std::string> url{};
+    std::optional<std::string> dialect{};
+    std::optional<std::string> token{};
+    std::optional<std::string> signing_secret{};
+    bool make_signing_secret = false;
+    std::optional<std::string> ca{};  // PEM; the wrong file may hold a key
     // Its presence shows that the client has sent back an item of a listing, whose `url` is
     // redacted.
     std::optional<std::string> arn{};
@@ -106,7 +106,7 @@ struct SavedWebhook {
     std::string name{};
     std::string arn{};
     std::string shown_url{};
-    std::optional<std::string> signing_secret{};  // if it was made now; it cannot be read again
+    std::optional<std::string> signing_secret{};
     // After a change of the dialect: the buckets whose rules keep their old meaning until they are
     // put again.
     WebhookBuckets stale_buckets{};
@@ -136,11 +136,11 @@ struct WebhookName {
 // at once.
 struct WebhookTest {
     bool ok = false;
-    std::string node{};        // the node that sent the test event
-    bool node_leads = false;   // it is the leader, which sends the real events
-    std::uint32_t status = 0;  // 0: no answer has come
-    std::string body{};        // the beginning of the answer; the receiver's text
-    std::string error{};       // empty if it is ok
+    std::string node{};
+    bool node_leads = false;
+    std::uint32_t status = 0;
+    std::string body{};
+    std::string error{};  // empty if it is ok
     std::uint64_t took_ms = 0;
     Fields fields() {
         return {
@@ -179,7 +179,7 @@ runtime::Task<Result<SkippedEvents>> skip_webhook_events(FeedCall* node, SkipReq
 struct WebhookRemoval {
     using Listed = WebhookInfo;
     std::string name{};
-    bool force = false;  // although buckets name it, or events wait
+    bool force = false;
     Fields fields() {
         return {{"name", &name, "The name of the webhook.", kRequired},
                 {"force", &force, "Remove it although buckets name it, or events wait."}};

@@ -19,20 +19,20 @@ struct JobStatus {
     std::string name{};
     std::string subject{};
     std::string node{};
-    std::string runs_on{};  // leader or each-node
-    bool is_chore = false;  // routine work, listed only on request or in trouble
-    std::string state{};    // stalled, failing, waiting, running or idle
+    std::string runs_on{};
+    bool is_chore = false;
+    std::string state{};
     std::uint64_t done = 0;
     std::optional<std::uint64_t> total{};
     std::string unit{};
     std::optional<std::uint64_t> seconds_left{};
     std::string waits_for{};
     std::uint64_t seconds_without_advance = 0;
-    std::uint32_t failures = 0;  // in a row
+    std::uint32_t failures = 0;
     std::string last_error{};
     std::optional<std::uint64_t> seconds_since_error{};
-    std::string progress{};  // for people
-    std::string note{};      // for people: why it does not advance
+    std::string progress{};
+    std::string note{};
     Fields fields() {
         return {
             {"name", &name, "The kind of job, as the manual lists it."},
@@ -60,8 +60,8 @@ struct JobStatus {
 JobStatus job_status(const jobs::Status& job, std::string node);
 
 struct JobsRequest {
-    bool all = false;    // also list the routine jobs that are healthy
-    std::string node{};  // a name; empty: all members
+    bool all = false;
+    std::string node{};
     Fields fields() {
         return {{"all", &all, "Also list the chores that are in no trouble."},
                 {"node", &node, "Ask only the member with this name. Empty: all."}};
@@ -69,9 +69,9 @@ struct JobsRequest {
 };
 struct JobList {
     std::string summary{};
-    std::vector<std::string> not_known{};  // sentences: which jobs may be missing
+    std::vector<std::string> not_known{};
     std::vector<AskedNode> nodes{};
-    std::vector<JobStatus> jobs{};  // the worst state comes first
+    std::vector<JobStatus> jobs{};
     Fields fields() {
         return {{"summary", &summary, "All jobs in one sentence."},
                 {"not_known", &not_known, "Sentences that say which jobs may be missing."},

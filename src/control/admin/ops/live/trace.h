@@ -61,11 +61,11 @@ struct TracedRequest : s3::TraceRecord {
 };
 
 struct TraceRequest {
-    std::string user{};    // or role
-    std::string bucket{};  // also as the source of a copy
-    std::string status{};  // errors, a status such as 403, or a class such as 5xx
+    std::string user{};
+    std::string bucket{};
+    std::string status{};
     std::uint64_t slower_than_ms = 0;
-    std::string cursor{};  // from the previous response; empty starts a trace
+    std::string cursor{};
     Fields fields() {
         return {{"user", &user, "Only requests of this user or role, of `root` or of `anonymous`."},
                 {"bucket", &bucket, "Only requests to this bucket, also as the source of a copy."},
@@ -74,16 +74,16 @@ struct TraceRequest {
                 {"cursor", &cursor, "That of the answer before. Empty: begin to watch."}};
     }
 };
-// Fails with `kInvalid`.
+// Fails with `kInvalid` if the request is not a valid filter.
 Result<s3::TraceFilter> trace_filter_of(const TraceRequest& request);
 
 struct TraceNews {
-    std::vector<TracedRequest> requests{};   // the oldest first
-    std::uint64_t dropped = 0;               // matched the filter, but came too fast
-    std::vector<std::string> watched{};      // the nodes that have answered
+    std::vector<TracedRequest> requests{};
+    std::uint64_t dropped = 0;
+    std::vector<std::string> watched{};
     std::vector<std::string> interrupted{};  // those of them whose trace has a gap
-    std::vector<std::string> not_known{};    // a sentence for each node that has not
-    std::vector<std::string> notes{};        // why the filter may match nothing
+    std::vector<std::string> not_known{};
+    std::vector<std::string> notes{};
     std::string cursor{};
     Fields fields() {
         return {

@@ -1,8 +1,8 @@
 // The admin operations with which the operator of a second site approves or refuses changes of the
 // first site. The first site takes writes, and the second is its read-only replica. A change that
-// could weaken, expire or publish the replica's data is not replicated until it is approved there.
-// These operations list such changes, along with those that cannot be replicated, and record the
-// decisions.
+// could weaken, expire or publish the replica's data is not replicated (does not "follow") until it
+// is approved there. These operations list such changes, along with those that cannot be
+// replicated, and record the decisions.
 #pragma once
 
 #include <cstdint>
@@ -25,10 +25,10 @@ struct ConsentItem {
     // - note: it is never replicated; there is nothing to decide
     std::string state{};
     bool can_be_accepted = false;
-    std::string kind{};  // bucket, user, key, group, role, policy, provider, master-key, cluster
+    std::string kind{};
     std::string name{};
-    std::string what{};  // which part: lifecycle, policy, object-lock, ...; empty: all
-    std::string why{};   // a sentence
+    std::string what{};
+    std::string why{};  // a sentence
     // This site's value and the first site's, for people. They may have several lines, or be empty.
     std::string now{};
     std::string proposed{};

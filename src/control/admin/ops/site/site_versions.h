@@ -15,8 +15,8 @@
 namespace hamster::admin {
 
 struct OnlyHereQuery {
-    std::string bucket{};  // empty: all
-    std::string after{};   // `next` of the page before
+    std::string bucket{};
+    std::string after{};  // `next` of the page before
     Fields fields() {
         return {{"bucket", &bucket, "Only this bucket. Empty: all."}, {"after", &after, kOrNull}};
     }
@@ -28,7 +28,7 @@ struct OnlyHereVersion {
     std::string modified{};
     std::uint64_t size = 0;
     bool is_marker = false;
-    bool is_current = false;  // so clients get something else here than at the first site
+    bool is_current = false;
     Fields fields() {
         return {
             {"bucket", &bucket},
@@ -41,7 +41,7 @@ struct OnlyHereVersion {
     }
 };
 struct OnlyHere {
-    std::uint64_t total = 0;                  // of all pages
+    std::uint64_t total = 0;
     std::vector<OnlyHereVersion> versions{};  // a page can be empty although more follow
     std::string next{};                       // empty: this is the end
     Fields fields() {
@@ -62,7 +62,7 @@ struct SiteAllowance {
     bool unlocks = false;
     bool tags = false;
     bool public_acls = false;
-    bool deletes = false;  // this site's own users may delete versions and the bucket
+    bool deletes = false;
     Fields fields() {
         return {{"bucket", &bucket, kRequired},
                 {"unlocks", &unlocks,
@@ -76,7 +76,7 @@ struct SiteAllowance {
 runtime::Task<Result<SiteAllowance>> allow_at_site(Call* node, SiteAllowance request);
 
 struct SiteAllowances {
-    std::vector<SiteAllowance> buckets{};  // in name order; only those that allow something
+    std::vector<SiteAllowance> buckets{};
     Fields fields() {
         return {{"buckets", &buckets, "The buckets that allow something, by name."}};
     }

@@ -30,7 +30,7 @@ struct PairSiteRequest {
     std::string ca{};   // PEM; the wrong file may hold a key
     std::optional<std::uint64_t> bytes_per_second{};
     std::string token{};
-    bool force = false;  // although this site was promoted no earlier than the other one
+    bool force = false;
     Caller caller = nullptr;
     Fields fields() {
         return {
@@ -50,9 +50,9 @@ struct PairSiteRequest {
 };
 struct PairedSite {
     std::string role{};
-    std::string token{};  // for the second site. It cannot be read again
+    std::string token{};
     std::string shown_url{};
-    std::string warning{};  // it is done, but the address does not respond or has no TLS
+    std::string warning{};
     Fields fields() {
         return {
             Field("role", &role, "The role of this site.")
@@ -67,9 +67,9 @@ runtime::Task<Result<PairedSite>> pair_site(TransferCall* node, PairSiteRequest 
 // For the first site. An omitted field keeps its value. The response has no token.
 struct SetSiteRequest {
     std::optional<std::string> url{};
-    std::optional<std::string> ca{};                  // empty: the system's trust store
-    std::optional<std::uint64_t> bytes_per_second{};  // 0: no limit
-    std::optional<std::string> accept{};  // a difference that is no fault from now on, or none
+    std::optional<std::string> ca{};
+    std::optional<std::uint64_t> bytes_per_second{};
+    std::optional<std::string> accept{};
     static constexpr std::array<std::string_view, 2> kAcceptable = {"key-names", "none"};
     Caller caller = nullptr;
     Fields fields() {
@@ -88,7 +88,7 @@ struct SetSiteRequest {
 runtime::Task<Result<PairedSite>> set_site(TransferCall* node, SetSiteRequest request);
 
 struct UnpairedSite {
-    std::string warning{};  // the second site could not be told
+    std::string warning{};
     Fields fields() {
         return {{"warning", &warning, "It is done, but the other site could not be told."}};
     }
@@ -99,7 +99,7 @@ runtime::Task<Result<UnpairedSite>> unpair_site(TransferCall* node, Nothing requ
 // until the request has `agreed`.
 struct PromoteSiteRequest {
     bool agreed = false;
-    std::string url{};  // of the next second site; empty: there is none yet
+    std::string url{};
     std::string ca{};
     Caller caller = nullptr;
     Fields fields() {

@@ -2,7 +2,7 @@
 // link, so that the status and the alarms show it. The client drives a comparison page by page, and
 // may have only the right to read. So the running counts travel in the pagination cursor, sealed
 // (encrypted and authenticated) so that the client cannot forge them. One object serves one page,
-// on the control loop.
+// on the control loop, the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,7 @@ namespace hamster::admin {
 
 struct IamImportRequest {
     static constexpr std::size_t kMaxBodyBytes = 1U << 20U;
-    std::string file{};  // the ZIP, in base64
+    std::string file{};
     bool dry_run = false;
     Caller caller = nullptr;
     Fields fields() {
@@ -24,10 +24,11 @@ struct IamImportRequest {
     }
 };
 struct IamItem {
-    std::string kind{};  // policy, group, user, key
+    std::string kind{};
     std::string name{};
-    std::string outcome{};  // added, changed, unchanged, narrowed, left_out, only_here
-    std::string text{};     // for people; may be empty
+    // `narrowed` means that it was added, but with fewer rights than it had in MinIO.
+    std::string outcome{};
+    std::string text{};
     Fields fields() {
         return {Field("kind", &kind, "What it is.").values("policy|group|user|key"),
                 {"name", &name, "Its name, or the id of the key."},

@@ -25,6 +25,7 @@ std::string import_progress_text(const ImportJob& job);
 std::string import_summary_text(const ImportJob& job);
 std::string import_room_text(const ImportRoom& room);
 std::string import_verdict_text(const ImportJob& job, const std::optional<ImportRoom>& room);
+// A finding is one entry of the report, such as a missing version.
 std::string import_finding_line(const ImportFinding& finding);
 std::string import_list_line(const ImportJob& job);
 std::string iam_import_text(const IamImport& outcome, bool is_dry_run);

@@ -1,8 +1,7 @@
 // The admin operations that import buckets from another S3 store, with their versions, ids, dates
 // and locks: begin, poll, throttle and stop an import, and read its report. The Raft leader does
-// the work in the background (importer/), and a cluster has one import at a time. A
-// "finding" is an entry of the report, such as a version that is missing or a setting that was not
-// kept. admin/descriptions/transfer.h documents the fields.
+// the work in the background (importer/), and a cluster has one import at a time. A "finding" is an
+// entry of the report, such as a version that is missing or a setting that was not kept.
 #pragma once
 
 #include <cstdint>
@@ -33,31 +32,31 @@ struct codec::Of<ImportCounts> {
 struct ImportJob {
     std::uint64_t number = 0;
     std::string url{};
-    std::string source_kind{};           // MinIO, Garage, ...; empty: not known
-    std::vector<std::string> buckets{};  // that were asked for; none: all
+    std::string source_kind{};
+    std::vector<std::string> buckets{};
     bool dry_run = false;
-    std::uint64_t limit_bytes_per_s = 0;  // 0: none
-    std::uint32_t parallel = 0;           // 0: the default
-    std::string state{};                  // running, done, stopped or failed
-    std::string user{};                   // who began it
+    std::uint64_t limit_bytes_per_s = 0;
+    std::uint32_t parallel = 0;
+    std::string state{};
+    std::string user{};
     std::string began{};
     std::optional<std::string> ended{};
-    std::string stage{};   // survey, copy, remove or compare
-    std::string bucket{};  // the bucket that it is working on
+    std::string stage{};
+    std::string bucket{};
     std::uint64_t bucket_count = 0;
     ImportCounts counts{};
     std::uint64_t findings = 0;
-    std::string error{};  // what it waits for, or why it has failed
+    std::string error{};
     std::optional<std::string> failing_since{};
-    std::uint64_t bytes_per_s = 0;  // this and the next are recent rates
+    std::uint64_t bytes_per_s = 0;
     std::uint64_t versions_per_s = 0;
-    std::optional<std::uint64_t> seconds_left{};  // of this stage
-    bool complete = false;                        // done; nothing is left out, missing or different
-    std::vector<std::string> accept{};     // the kinds of difference that the operator accepts
-    std::vector<std::string> undecided{};  // the others that were found
-    bool mirror = false;                   // these three: as in BeginImportRequest
+    std::optional<std::uint64_t> seconds_left{};
+    bool complete = false;
+    std::vector<std::string> accept{};
+    std::vector<std::string> undecided{};
+    bool mirror = false;  // these three: as in BeginImportRequest
     bool fetch_back = false;
-    bool unmarked = false;  // it also mirrors imported versions whose source is not known
+    bool unmarked = false;
     Fields fields() {
         return {
             {"number", &number, "The number of the import."},
@@ -105,22 +104,22 @@ struct BeginImportRequest {
     std::string url{};
     std::string access_key_id{};
     std::string secret_access_key{};
-    std::string region{};  // empty: it is requested from the source
-    std::string ca{};      // PEM
+    std::string region{};
+    std::string ca{};
     bool is_virtual_hosted = false;
-    std::vector<std::string> buckets{};  // none: all
+    std::vector<std::string> buckets{};
     bool dry_run = false;
     std::uint64_t limit_bytes_per_s = 0;
     std::uint32_t parallel = 0;
-    std::vector<IamItem> iam{};   // the result of ImportUsers; the report names what was not kept
-    std::string session_token{};  // of temporary keys
+    std::vector<IamItem> iam{};
+    std::string session_token{};
     std::vector<std::string> accept{};  // kinds of difference: importer/differences.h
     // With `mirror`, a dry run lists the versions that the source has deleted. A real import then
     // removes those that the dry run with the number `shown_by` has listed.
     bool mirror = false;
     std::uint64_t shown_by = 0;
-    bool unmarked = false;    // also mirror imported versions whose source is not known
-    bool fetch_back = false;  // the source is a copy of the buckets here
+    bool unmarked = false;
+    bool fetch_back = false;
     Caller caller = nullptr;
     Fields fields() {
         // A wrong URL may hold a password, and the wrong file a key.
@@ -162,7 +161,7 @@ Result<void> check_import_request(const BeginImportRequest& request);
 runtime::Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest request);
 
 struct ImportList {
-    std::vector<ImportJob> imports{};  // the newest first
+    std::vector<ImportJob> imports{};
     Fields fields() { return {{"imports", &imports, "The last imports, the newest first."}}; }
 };
 runtime::Task<Result<ImportList>> list_imports(TransferCall* node, Nothing request);
@@ -170,8 +169,8 @@ runtime::Task<Result<ImportList>> list_imports(TransferCall* node, Nothing reque
 // Whether the import fits into the free space. It is an estimate: small objects are stored as full
 // copies, and take more.
 struct ImportRoom {
-    std::uint64_t free_bytes = 0;    // on the disks of all nodes that take new objects
-    std::uint64_t needed_bytes = 0;  // for what is known and not copied yet, with parity
+    std::uint64_t free_bytes = 0;
+    std::uint64_t needed_bytes = 0;
     std::string profile{};
     bool fits = false;
     Fields fields() {
@@ -183,7 +182,7 @@ struct ImportRoom {
     }
 };
 struct ImportRequest {
-    std::uint64_t number = 0;  // 0: the newest
+    std::uint64_t number = 0;
     Fields fields() { return {{"number", &number, "The number of the import. 0: the newest."}}; }
 };
 // How to show a counter, and the findings of the same name.
@@ -199,7 +198,7 @@ struct ImportLabel {
     }
 };
 struct ImportState {
-    std::optional<ImportJob> job{};    // null: there has been none
+    std::optional<ImportJob> job{};
     std::optional<ImportRoom> room{};  // of a dry run, or while it runs; null: not known
     std::optional<ReportVerdict> verdict{};
     std::vector<ImportLabel> labels{};
@@ -216,7 +215,7 @@ runtime::Task<Result<ImportState>> stop_import(TransferCall* node, ImportRequest
 
 struct ImportLimitRequest {
     std::uint64_t number = 0;
-    std::uint64_t limit_bytes_per_s = 0;  // 0: none
+    std::uint64_t limit_bytes_per_s = 0;
     Fields fields() {
         return {{"number", &number, "The number of the import. 0: the newest."},
                 {"limit_bytes_per_s", &limit_bytes_per_s,
@@ -227,15 +226,15 @@ runtime::Task<Result<ImportState>> limit_import(TransferCall* node, ImportLimitR
 
 struct ImportedBucket {
     std::string name{};
-    std::string region{};      // this and the next two: as at the source
-    std::string versioning{};  // never, enabled or suspended
+    std::string region{};
+    std::string versioning{};
     bool has_lock = false;
     bool was_here = false;
-    bool left_out = false;         // a finding says why
-    bool lifecycle_rests = false;  // its lifecycle rules are paused
+    bool left_out = false;
+    bool lifecycle_rests = false;
     ImportCounts counts{};
-    std::vector<std::string> settings{};  // that are kept
-    std::string source_digest{};          // these two in hex; empty: not compared
+    std::vector<std::string> settings{};
+    std::string source_digest{};
     std::string own_digest{};
     Fields fields() {
         return {{"name", &name, "The name of the bucket."},
@@ -277,7 +276,7 @@ struct ImportFinding {
     std::string key{};
     std::string version_id{};
     std::string text{};
-    std::string difference{};  // its kind, if the operator can accept it
+    std::string difference{};
     Fields fields() {
         return {Field("kind", &kind, "The kind of finding.")
                     .values("not_kept|left_out|missing|different|deleted_at_source|written_here|"

@@ -19,7 +19,9 @@ struct ComparedPage;
 namespace hamster::admin {
 
 struct LinkDifference {
-    std::string kind{};  // link_comparison.cc has their table
+    // The table in link_comparison.cc explains each kind. `owed` means that the version is still
+    // pending, and `covers` that a version which only the remote has hides the current one there.
+    std::string kind{};
     std::string key{};
     std::string version_id{};
     std::string text{};
@@ -44,8 +46,8 @@ struct LinkComparison;
 struct LinkTotals {
     std::uint64_t equal = 0;
     std::uint64_t equal_bytes = 0;
-    std::map<std::string, std::uint64_t> differences{};  // by kind
-    bool can_mend = false;                               // sending all versions again may help
+    std::map<std::string, std::uint64_t> differences{};
+    bool can_mend = false;
 
     void add(const LinkComparison& page);
     // True unless the two sides are known to be equal. Versions that are still pending count as a
@@ -67,9 +69,8 @@ struct LinkComparison {
     std::uint64_t equal_bytes = 0;
     std::vector<LinkDifference> differences{};
     std::string next{};  // empty: this is the end
-    // The totals of all pages so far, if each request has passed on the totals of the page before.
     std::optional<LinkTotals> totals{};
-    std::optional<ReportVerdict> verdict{};  // about `totals`; only on the last page
+    std::optional<ReportVerdict> verdict{};
     Fields fields() {
         return {
             {"equal", &equal, "Versions that the comparison has found equal."},

@@ -29,19 +29,19 @@ struct LinkStatus {
     std::string bucket{};
     std::string remote{};
     std::string remote_bucket{};
-    std::uint64_t lag_seconds = 0;  // age of the oldest pending one; failed ones do not count
-    std::uint64_t owed = 0;         // pending versions, including the failed ones
+    std::uint64_t lag_seconds = 0;
+    std::uint64_t owed = 0;  // pending versions, including the failed ones
     std::uint64_t owed_bytes = 0;
     std::uint64_t failed = 0;
     std::uint64_t copied = 0;
     std::uint64_t skipped = 0;
     bool is_sweeping = false;  // the bucket is still being scanned, so more may be pending
-    bool is_disabled = false;  // all its rules are disabled, so nothing is copied
+    bool is_disabled = false;
     std::optional<std::string> last_arrived{};
-    std::string error{};  // why replication fails; empty if it works
+    std::string error{};
     std::uint64_t failing_seconds = 0;
-    std::uint64_t differences = 0;  // that the last comparison has found
-    bool may_differ = false;        // since then, a change was made that cannot be replicated
+    std::uint64_t differences = 0;
+    bool may_differ = false;  // since then, a change was made that cannot be replicated
     // It may differ, and neither the operator nor an alarm of the site accounts for that. Only for
     // the alarms of this node, so it is not among the fields.
     bool needs_comparison = false;
@@ -83,10 +83,10 @@ struct LinkStatus {
 struct ImportGlance {
     std::uint64_t number = 0;
     std::string url{};
-    std::string stage{};  // survey, copy or compare
+    std::string stage{};
     std::uint64_t copied = 0;
     std::uint64_t copied_bytes = 0;
-    std::string error{};  // what it waits for
+    std::string error{};
     Fields fields() {
         return {{"number", &number, "The number of the import."},
                 {"url", &url, "The address of the other store."},
@@ -106,7 +106,8 @@ LinkStatus link_status(const meta::View& view, const proto::Link& link, std::uin
 // Failing links come first, then those with failed versions, then those that lag most.
 Result<std::vector<LinkStatus>> worst_links(const meta::View& view, std::uint64_t now_ms);
 Result<std::optional<ImportGlance>> running_import_summary(const meta::View& view);
-// The number of the last import, if it has failed within a day and was no dry run. Else 0.
+// Returns the number of the last import if it has failed within a day and was no dry run, or else
+// 0.
 Result<std::uint64_t> recently_failed_import(const meta::View& view, std::uint64_t now_ms);
 
 // Registers their gauges. `links` outlives every snapshot of the metrics.

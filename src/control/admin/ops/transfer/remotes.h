@@ -23,26 +23,26 @@ struct Context;
 
 namespace hamster::admin {
 
-// Fails with `kInvalid`. The error does not quote the name, which may be a secret URL in the wrong
-// argument.
+// Fails with `kInvalid` if the name is not allowed. The error does not quote the name, which may be
+// a secret URL in the wrong argument.
 Result<void> check_remote_name(std::string_view name);
 // These fail with `kConflict` until the cluster has the format level for the feature.
 Result<void> needs_replication_level(const meta::View& view);
 Result<void> needs_level_of_sites(const meta::View& view, std::string_view what);
-// Fails with `kNotFound`.
+// Fails with `kNotFound` if there is no such remote.
 Result<proto::Remote> find_remote(const meta::View& view, std::string_view name);
 
 struct RemoteInfo {
     std::string name{};
     std::string url{};
-    std::string region{};  // empty: it is requested from the store
+    std::string region{};
     bool virtual_hosted = false;
     bool has_ca = false;
     std::string access_key_id{};
-    std::uint64_t bytes_per_second = 0;  // 0: no limit
+    std::uint64_t bytes_per_second = 0;
     std::string created{};
     std::uint64_t links = 0;
-    std::vector<std::string> accepted{};  // kinds of difference that do not count as faults
+    std::vector<std::string> accepted{};
     Fields fields() {
         return {
             {"name", &name, "The name of the remote."},
@@ -78,7 +78,6 @@ struct RemoteRequest {
     std::optional<bool> virtual_hosted{};
     std::optional<std::uint64_t> bytes_per_second{};
     std::optional<std::string> session_token{};  // of temporary keys; only together with them
-    // Kinds of difference to add to the accepted ones. "none" clears those first.
     std::optional<std::vector<std::string>> accept{};
     Caller caller = nullptr;
     Fields fields() {
@@ -100,13 +99,14 @@ struct RemoteRequest {
             {"session_token", &session_token, "The token that goes with temporary keys.", kSecret}};
     }
 };
-// Applies all of the request except its name and its key pair to `remote`. Fails with `kInvalid`.
+// Applies all of the request except its name and its key pair to `remote`. Fails with `kInvalid` if
+// a value is malformed.
 Result<void> set_remote_address(const RemoteRequest& request, proto::Remote* remote);
 
 struct SavedRemote {
     std::string name{};
     std::string shown_url{};
-    std::string warning{};  // it is saved, but does not answer, or refuses the key pair
+    std::string warning{};
     Fields fields() {
         return {
             {"name", &name, "The name of the remote."},

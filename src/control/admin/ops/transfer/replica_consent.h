@@ -18,7 +18,7 @@ class Bucket;
 namespace hamster::admin {
 
 struct ReplicaConsent {
-    std::string user{};    // who may send replicas; empty: nobody
+    std::string user{};
     bool unlocks = false;  // also accept lifted legal holds and shortened GOVERNANCE retention
     Fields fields() {
         return {{"user", &user, "Who may send replicas. Empty: nobody."},

@@ -38,7 +38,7 @@ struct LinkChoice {
 struct ReplicationRuleRequest {
     LinkChoice link{};  // without a remote bucket: the one with the same name
     std::string prefix{};
-    bool markers = false;  // also replicate delete markers
+    bool markers = false;
     Fields fields() {
         return {flattened(&link),
                 {"prefix", &prefix, "Copy only keys that begin so. Empty: all."},
@@ -48,7 +48,7 @@ struct ReplicationRuleRequest {
 struct AddedReplicationRule {
     std::string id{};
     std::string arn{};
-    bool is_hamster = false;  // else the remote makes its own version ids and dates
+    bool is_hamster = false;
     Fields fields() {
         return {
             {"id", &id, "The id of the rule."},
@@ -71,7 +71,7 @@ runtime::Task<Result<RemovedReplication>> remove_replication(TransferCall* node,
                                                              LinkChoice request);
 
 struct ReplicationQuery {
-    std::string bucket{};  // empty: all
+    std::string bucket{};
     Fields fields() { return {{"bucket", &bucket, "Only this bucket. Empty: all."}}; }
 };
 struct UnreplicatedVersion {
@@ -86,14 +86,14 @@ struct UnreplicatedVersion {
 };
 struct LinkReport {
     LinkStatus status{};
-    std::vector<UnreplicatedVersion> failed_versions{};  // the first ones
+    std::vector<UnreplicatedVersion> failed_versions{};
     Fields fields() {
         return {flattened(&status),
                 {"failed_versions", &failed_versions, "The first versions that have failed."}};
     }
 };
 struct ReplicationReport {
-    std::vector<LinkReport> links{};  // the oldest first
+    std::vector<LinkReport> links{};
     std::vector<ReceivingBucket> receiving{};
     Fields fields() {
         return {{"links", &links, "The links, the oldest first."},
@@ -107,8 +107,8 @@ runtime::Task<Result<ReplicationReport>> get_replication(TransferCall* node,
 struct LinkComparisonRequest {
     using Listed = LinkReport;
     LinkChoice link{};
-    std::string after{};                 // the `next` of the page before
-    std::optional<LinkTotals> totals{};  // those of the page before
+    std::string after{};  // the `next` of the page before
+    std::optional<LinkTotals> totals{};
     Fields fields() {
         return {flattened(&link),
                 {"after", &after, kOrNull},
@@ -122,8 +122,6 @@ runtime::Task<Result<LinkComparison>> verify_replication(TransferCall* node,
 struct MendRequest {
     using Listed = LinkReport;
     LinkChoice link{};
-    // If set, only this key is repaired: it gets a new version with what is current here, or a
-    // delete marker.
     std::optional<std::string> uncover{};
     Fields fields() {
         return {
@@ -137,7 +135,7 @@ runtime::Task<Result<Nothing>> repair_replication(TransferCall* node, MendReques
 // Selects up to meta::kMaxSettled failed versions of each link.
 struct FailedVersionsChoice {
     LinkChoice link{};
-    std::optional<std::string> key{};  // without it: all that have failed
+    std::optional<std::string> key{};
     Fields fields() {
         return {flattened(&link),
                 {"key", &key,
@@ -173,7 +171,7 @@ struct ReplicasRequest {
     }
 };
 struct AcceptedReplicas {
-    std::string user{};  // empty: it is off
+    std::string user{};
     // Set only if the user was just created. The secret cannot be read again.
     std::optional<std::string> access_key_id{};
     std::optional<std::string> secret_access_key{};

@@ -10,7 +10,7 @@
 namespace hamster::admin {
 
 struct ReportVerdict {
-    std::string tone{};   // the severity: ok, info, neutral, warning or danger
+    std::string tone{};
     std::string title{};  // without a full stop. It may quote another store
     std::string text{};
     Fields fields() {
