@@ -36,7 +36,7 @@ iam::Outcome<boost::json::object> object_in(std::string_view text);
 struct Call {
     Shared* shared = nullptr;
     s3::Context* context = nullptr;
-    s3::EndpointRequest* visit = nullptr;
+    s3::EndpointRequest* visit = nullptr;  // the S3 server's handle of this request
     const s3::RequestHead* head = nullptr;
     const s3::VerifiedSession* signer = nullptr;
     std::string body = {};                                // as it was sent

@@ -1,8 +1,8 @@
 // Runs an `mc admin` request about users, groups, policies or keys. The request is written as a
-// `Plan`: a function that gets one view of the metadata in a `PlanContext`, authorizes the caller
-// and builds the command from that same view. run() commits it through iam::change(), as the IAM
-// and admin APIs do, which checks for privilege escalation and retries if another change came
-// between (docs/adr/0087).
+// `Plan`: a function that gets one view (a read snapshot of the metadata) in a `PlanContext`,
+// authorizes the caller and builds the command from that same view. run() commits it through
+// iam::change(), as the IAM and admin APIs do, which checks for privilege escalation and retries if
+// another change came between (docs/adr/0087).
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -50,9 +50,9 @@ struct AuditEntry {
 
 struct PlanContext : iam::Call {
     const Shared* shared = nullptr;
-    std::uint32_t level = 0;
-    std::size_t step = 0;   // how many steps of this request have been committed
-    bool has_more = false;  // the plan is to run again, for another step
+    std::uint32_t level = 0;  // the cluster's format level
+    std::size_t step = 0;     // how many steps of this request have been committed
+    bool has_more = false;    // the plan is to run again, for another step
     AuditEntry audit = {};
     json::value answer = {};
 
@@ -73,6 +73,8 @@ struct PlanContext : iam::Call {
 
 // Runs on the thread pool, and again if another change came between.
 using Plan = std::function<Outcome<>(PlanContext& plan_context)>;
+// The reply to a success: 200 without a body, 204, or PlanContext::answer as JSON, which `kSealed`
+// encrypts for the caller.
 enum class ReplyForm : std::uint8_t { kEmpty, kNoContent, kJson, kSealed };
 ReplyTask run(Call* call, ReplyForm form, Plan plan);
 

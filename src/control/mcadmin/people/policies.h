@@ -18,6 +18,8 @@ json::object document_json(std::string_view stored);
 
 Outcome<> put_policy(PlanContext& plan_context, const std::string& name, std::string_view document);
 Outcome<> remove_policy(PlanContext& plan_context, const std::string& name);
+// `version` is that of the response format: "" for the bare document, or "2" to add its name and
+// dates.
 Outcome<> show_policy(PlanContext& plan_context, const std::string& name, std::string_view version);
 Outcome<> list_policies(PlanContext& plan_context);
 

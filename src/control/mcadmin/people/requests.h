@@ -15,8 +15,10 @@ namespace hamster::mcadmin::people {
 
 using Names = std::vector<std::string>;
 
+// Returns true for "disabled" or "off", and false for "enabled" or "on". Refuses any other text.
 iam::Outcome<bool> is_off(std::string_view status);
 
+// The requested attributes of a user's key or of a service account.
 struct KeySpec {
     std::string user{};
     std::string id{};
@@ -39,7 +41,7 @@ struct MembersRequest {
 iam::Outcome<MembersRequest> parse_members_request(const boost::json::object& body);
 
 struct PoliciesRequest {
-    std::string holder{};
+    std::string holder{};  // the name of a user or a group
     bool is_group = false;
     Names policies{};
 };

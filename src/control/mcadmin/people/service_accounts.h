@@ -17,6 +17,7 @@ Outcome<> show_account(PlanContext& plan_context, const std::string& id);
 // As show_account(), with the extra fields that `mc admin accesskey info` shows.
 Outcome<> show_access_key(PlanContext& plan_context, const std::string& id);
 Outcome<> list_accounts(PlanContext& plan_context, const std::string& user);
+// With `of_all`, it lists the keys of all users. `type` is "all", "users-only" or "svcacc-only".
 Outcome<> list_access_keys(PlanContext& plan_context, Names users, bool of_all,
                            std::string_view type);
 
