@@ -17,8 +17,8 @@
 
 namespace hamster::console {
 
-// `site` (the console's shared state), `context` and the authenticator of `visit` outlive the
-// reply; the rest does not.
+// `site` is the console's shared state, and `visit` the S3 server's handle of this request. `site`,
+// `context` and the authenticator of `visit` outlive the reply; the rest does not.
 struct Call {
     const SharedState* site = nullptr;
     s3::Context* context = nullptr;

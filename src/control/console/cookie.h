@@ -1,6 +1,6 @@
 // Writes and reads the console's cookies, which are encrypted and authenticated ("sealed") with the
-// cluster secret. Every node can read them and nobody else can read or forge one, so a browser's
-// session works on any node. The format is in docs/formats/console.md.
+// cluster secret, the key that all members share. Every node can read them and nobody else can read
+// or forge one, so a browser's session works on any node. The format is in docs/formats/console.md.
 #pragma once
 
 #include <cstddef>

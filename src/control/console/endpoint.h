@@ -21,7 +21,7 @@ bool is_console_path(const Options& options, std::string_view path);
 
 class Endpoint final : public s3::Endpoint {
   public:
-    // Both outlive it.
+    // Both arguments must outlive this object.
     Endpoint(const SharedState* site, s3::Context* context);
     runtime::Task<s3::Reply> answer(s3::RequestHead head, s3::EndpointRequest* visit) override;
 
@@ -29,7 +29,7 @@ class Endpoint final : public s3::Endpoint {
     using Answered = runtime::Task<iam::Outcome<s3::Reply>>;
     // Whether secrets may be sent over this connection.
     [[nodiscard]] bool is_safe(const s3::RequestHead& head) const;
-    // Nullopt: it is none of the page's files.
+    // Returns nullopt if the request is for none of the page's files.
     [[nodiscard]] std::optional<s3::Reply> file_for(const s3::RequestHead& head) const;
     Answered route(Call* call);
     Answered call_admin(Call* call);

@@ -46,7 +46,7 @@ struct Operation {
 };
 
 std::span<const Operation> operations();
-// Null: there is none.
+// Returns null if there is no such operation.
 const Operation* operation_named(std::string_view name);
 // Returns the operations that exchange JSON. The path of each is its name.
 std::vector<admin::Route> routes();

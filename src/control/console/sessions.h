@@ -33,8 +33,8 @@ struct SessionRecord {
     std::uint64_t latest_ms = 0;  // no renewal goes beyond it
     std::string origin;           // of the page that signed in
     std::string access_key_id;
-    std::string mark;         // as in s3::SessionClaim, in hex
-    bool is_sign_on = false;  // KeyIs::kOfSession
+    std::string mark;         // a hash of the key's secret at sign-in, in hex
+    bool is_sign_on = false;  // the key was made for this session (KeyIs::kOfSession)
     admin::Fields fields() {
         return {{"id", &id},
                 {"ends_ms", &ends_ms},
@@ -60,7 +60,8 @@ struct Entry {
 
 // Checks that a request without a session comes from the console's own page (against CSRF).
 iam::Outcome<> check_own_page(const s3::RequestHead& head);
-// Counts an attempt to sign in. `key`: empty if there is none. TooManyAttempts.
+// Counts an attempt to sign in. `key` is empty if the attempt names none. Fails with
+// TooManyAttempts beyond the rate limit.
 iam::Outcome<> count_attempt(const Call& call, std::string_view key);
 
 enum class KeyIs : std::uint8_t {
@@ -72,6 +73,7 @@ runtime::Task<iam::Outcome<Entry>> begin_session(Call* call, s3::SessionClaim cl
                                                  KeyIs key = KeyIs::kOfUser);
 // Returns the request's session. Fails with NotSignedIn, or with ForeignPage for another origin.
 runtime::Task<iam::Outcome<Session>> find_session(const Call* call);
+// Whether the metadata records a sign-out of this session.
 Result<bool> is_signed_out(const meta::View& view, const SessionRecord& record);
 // Extends the session, and returns its new expiry time.
 std::uint64_t renew_session(Call* call);

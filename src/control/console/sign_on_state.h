@@ -21,7 +21,7 @@ namespace hamster::console {
 class SignOnState {
   public:
     static constexpr std::size_t kMaxOffers = 20;  // more do not fit on a page
-    static constexpr std::size_t kMaxAsking = 32;
+    static constexpr std::size_t kMaxAsking = 32;  // requests that may wait for a provider
 
     struct Offer {
         std::string provider;

@@ -14,7 +14,7 @@ namespace hamster::console {
 void trace_claim(const Call& call, std::string_view access_key_id);
 void trace_refusal(const Call& call, const s3::S3Error& error);
 void trace_fault(const Call& call, const iam::Fault& fault);
-// `error`: of Authenticator::verify_secret().
+// `error` is that of Authenticator::verify_secret().
 void trace_wrong_pair(const Call& call, const s3::S3Error& error);
 // `operation`: the name of an admin operation.
 void trace_answer(const Call& call, std::string_view operation, const admin::HttpResponse& answer);

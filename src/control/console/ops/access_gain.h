@@ -11,7 +11,8 @@
 
 namespace hamster::console {
 
-// The result names nobody, because the caller may not be allowed to know the users.
+// The result names nobody, because the caller may not be allowed to know the users. `kTooManyToAsk`
+// means that there are too many users and roles to evaluate.
 enum class AccessGain : std::uint8_t { kNone, kSome, kTooManyToAsk };
 
 // All four outlive the task.

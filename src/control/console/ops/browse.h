@@ -23,10 +23,10 @@ inline constexpr std::uint32_t kMostEntriesOfPage = 1000;
 struct BrowseRequest {
     std::string bucket = {};
     std::string prefix = {};
-    std::string filter = {};  // a part of what follows the prefix, in any case
-    bool recursive = false;   // all keys below the prefix, and no folders
-    bool deleted = false;     // also the keys whose version is a delete marker
-    std::optional<std::uint64_t> at_ms = {};
+    std::string filter = {};                  // a part of what follows the prefix, in any case
+    bool recursive = false;                   // all keys below the prefix, and no folders
+    bool deleted = false;                     // also the keys whose version is a delete marker
+    std::optional<std::uint64_t> at_ms = {};  // show the folder as it was at this time
     std::string cursor = {};
     std::uint32_t limit = kMostEntriesOfPage;
     admin::Fields fields() {
@@ -43,7 +43,7 @@ struct BrowseRequest {
 
 struct FolderEntry {
     std::string prefix;
-    bool is_deleted = false;  // all keys in it are
+    bool is_deleted = false;  // all keys in it are deleted
     bool operator==(const FolderEntry&) const = default;
     admin::Fields fields() { return {{"prefix", &prefix}, {"is_deleted", &is_deleted}}; }
 };
@@ -75,7 +75,7 @@ struct FolderPage {
     }
 };
 runtime::Task<iam::Outcome<FolderPage>> browse(Call* call, BrowseRequest request);
-// The same for other operations. `session_client` outlives the task.
+// Does what browse() does, for other operations. `session_client` outlives the task.
 runtime::Task<iam::Outcome<FolderPage>> read_folder(SessionClient* session_client,
                                                     BrowseRequest request);
 

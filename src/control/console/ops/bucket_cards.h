@@ -1,7 +1,7 @@
 // Computes the "cards" that the console shows for buckets (buckets.h): a summary of a bucket's
 // settings and usage, and of what the caller may do in it. Each fact is included only if the caller
 // is authorized for the S3 operation that would reveal it. An instance serves one caller and one
-// metadata view, on the I/O loop of the request.
+// view (a read snapshot of the metadata), on the I/O loop of the request.
 #pragma once
 
 #include <cstddef>
@@ -21,9 +21,11 @@ inline constexpr std::size_t kMostPrefixesTried = 100;
 
 class BucketCards {
   public:
-    // Both outlive it. Check SessionClient::status() before using its results.
+    // Both arguments must outlive this object. Check SessionClient::status() before using its
+    // results.
     BucketCards(SessionClient* session_client, const meta::View* view);
 
+    // Whether the caller may list the buckets of other owners too.
     [[nodiscard]] bool sees_all() const { return lists_buckets_.value_or(false); }
     // Whether ListBuckets shows it to the caller.
     [[nodiscard]] bool is_listed(const proto::Bucket& bucket) const;
@@ -49,6 +51,7 @@ class BucketCards {
     [[nodiscard]] Result<std::vector<PolicyResource>> granted_in(const proto::Bucket& bucket) const;
     std::vector<std::string> listable(const std::string& bucket, const std::string& prefix,
                                       const std::vector<PolicyResource>& places);
+    // Returns the bucket's usage, as far as the caller may know it.
     Result<std::optional<BucketStock>> stock_in(const proto::Bucket& bucket);
     Result<std::optional<bool>> is_public(const proto::Bucket& bucket);
     Hints hints_at(const proto::Bucket& bucket, const std::string& prefix);
@@ -56,8 +59,9 @@ class BucketCards {
     SessionClient* session_client_;
     const meta::View* view_;
     const s3::Rights* rights_;
-    std::optional<bool> lists_buckets_;   // as SessionClient::may_of_service()
-    std::vector<PolicyResource> places_;  // of all policies of the caller
+    // the result of SessionClient::may_of_service() for ListBuckets
+    std::optional<bool> lists_buckets_;
+    std::vector<PolicyResource> places_;  // the resources in all policies of the caller
     std::vector<PolicyResource> leads_;
     std::size_t questions_ = 0;
 };

@@ -39,8 +39,10 @@ struct CopyPlanRequest {
 
 struct CopyPlan {
     std::string etag;
-    std::string state;              // changes with all that the caller may read of the source
-    std::string mark;               // for x-hamster-if-mark; empty: format level too low
+    std::string state;  // changes with all that the caller may read of the source
+    // A fingerprint of the source version with its tags, ACL and lock. A move sends it as the
+    // precondition x-hamster-if-mark of its delete. Empty if the cluster's format level is too low.
+    std::string mark;
     bool needs_client_key = false;  // SSE-C: no further field is set
     std::map<std::string, std::string> headers;
     std::vector<std::string> concerns;  // `concerns` in web/src/texts.ts explains each

@@ -1,6 +1,7 @@
-// Reads one page of a folder listing for browse.h from one metadata view. It works in short steps,
-// so that the caller can yield the event loop between them. It does no authorization itself.
-// Consecutive pages neither skip nor repeat an entry, wherever a scan is stopped.
+// Reads one page of a folder listing for browse.h from one view (a read snapshot of the metadata).
+// It works in short steps, so that the caller can yield the event loop between them. It does no
+// authorization itself. Consecutive pages neither skip nor repeat an entry, wherever a scan is
+// stopped.
 #pragma once
 
 #include <cstddef>
@@ -24,14 +25,15 @@ class FolderScan {
     // it is shown as ListObjectVersions shows it.
     using MayEnter = std::function<bool(const std::string& folder)>;
 
-    // `view` outlives it. The limit of the request is not 0.
+    // `view` must outlive this object. The limit of the request must not be 0.
     FolderScan(const meta::View* view, const base::BucketId& bucket, BrowseRequest request,
                MayEnter may_enter);
 
-    // Reads about so many rows, and at least one key. kInvalid: the cursor is not of this folder.
+    // Reads about `rows` rows, and at least one key. Fails with kInvalid if the cursor does not
+    // belong to this folder.
     Result<void> step(std::size_t rows);
     [[nodiscard]] bool is_done() const { return !has_more_ || is_full(); }
-    // Also before it is done. Each file has its version.
+    // Returns the entries found so far, also before the scan is done. Each file has its version.
     FolderPage take_page();
 
   private:
@@ -51,7 +53,7 @@ class FolderScan {
                                 const std::string& folder);
     void leave_folder(std::string folder, std::optional<bool> listed_as_deleted);
 
-    // Empty: the key is a file of this page's folder.
+    // Returns the subfolder that holds `key`, or "" if it is a file of this page's folder.
     [[nodiscard]] std::string folder_of(std::string_view key) const;
     [[nodiscard]] bool passes(std::string_view key) const;
     [[nodiscard]] bool is_full() const {

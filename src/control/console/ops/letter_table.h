@@ -17,7 +17,7 @@ struct PlainSpelling {
     std::array<Letter, 4> parts;  // filled up with zeros
 };
 
-// Of the letters that are not plain already, ascending.
+// Returns the spellings of the letters that differ from their decomposition, in ascending order.
 std::span<const PlainSpelling> plain_spellings();
 // The marks that may follow a letter in any order, ascending.
 std::span<const Letter> accents();

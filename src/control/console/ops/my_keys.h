@@ -29,7 +29,7 @@ struct MyKey {
     std::uint64_t expires_ms = 0;  // 0: never
     std::string policy;            // its limit; empty: none
     bool is_active = false;
-    bool has_ended = false;
+    bool has_ended = false;   // it has expired
     bool is_current = false;  // this session was signed in with it
     bool can_revoke = false;
     bool can_rename = false;
@@ -100,7 +100,7 @@ struct MyKeyName {
     std::string access_key_id;
     admin::Fields fields() { return {{"access_key_id", &access_key_id, admin::kRequired}}; }
 };
-// NoSuchEntity, also if it is somebody else's.
+// Fails with NoSuchEntity if there is no such key, or if it is somebody else's.
 runtime::Task<iam::Outcome<admin::Nothing>> revoke_my_key(Call* call, MyKeyName request);
 // Fails as revoke_my_key() does. An explicit Deny of iam:UpdateAccessKey applies.
 runtime::Task<iam::Outcome<admin::Nothing>> rename_my_key(Call* call, admin::KeyRenaming request);

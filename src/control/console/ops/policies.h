@@ -24,7 +24,7 @@ struct Call;
 struct PolicyCheckRequest {
     std::string kind;  // bucket, identity, trust or key
     std::string document;
-    std::string bucket;  // of the kind bucket
+    std::string bucket;  // only if `kind` is "bucket"
     admin::Fields fields() {
         return {{"kind", &kind, admin::kRequired},
                 {"document", &document, admin::kRequired | admin::kDocument},
@@ -38,9 +38,9 @@ struct PolicyExplainRequest {
     std::string action;
     std::string bucket;
     std::string key;
-    std::string resource;  // of the kind identity: an ARN, in place of bucket and key
+    std::string resource;  // if `kind` is "identity": an ARN, in place of bucket and key
     std::string user;      // empty: anonymous
-    // A draft. Of a bucket, absent: the stored policy; empty: none.
+    // A draft. For a bucket, absent means its stored policy, and empty means no policy.
     std::optional<std::string> document;
     std::map<std::string, std::string> context;  // what conditions see
     admin::Fields fields() {
@@ -68,7 +68,7 @@ struct PolicyExplanation {
                 {"is_partial", &is_partial}};
     }
 };
-// Of a bucket, the caller must be allowed to read and to write its policy.
+// For a bucket policy, the caller must be allowed to read and to write that policy.
 runtime::Task<iam::Outcome<PolicyExplanation>> explain_policy(Call* call,
                                                               PolicyExplainRequest request);
 

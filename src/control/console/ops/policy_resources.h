@@ -32,7 +32,8 @@ struct PolicyResource {
 std::vector<PolicyResource> resources_in(const access::Policy& policy, const s3::Rights& who,
                                          std::span<const std::string_view> actions);
 
-// False: this bucket policy cannot name the caller. Much faster than parsing it.
+// Returns false if this bucket policy cannot name the caller. It is much faster than parsing the
+// policy.
 bool may_name(std::string_view document, const s3::Rights& who);
 
 }  // namespace hamster::console

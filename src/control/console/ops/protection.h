@@ -14,6 +14,7 @@
 
 namespace hamster::console {
 
+// An object version at a location: the one that it has, or the one that it would get.
 struct PlacedFile {
     proto::Bucket bucket;
     std::string key;
@@ -21,6 +22,8 @@ struct PlacedFile {
 };
 
 struct Protection {
+    // Who may read it: only those who were granted access, anybody who signs a request, or
+    // anonymous clients too.
     enum class Readers : std::uint8_t { kChosen, kAllUsers, kAnybody };
     Readers readers = Readers::kChosen;
     std::uint64_t expires_ms = UINT64_MAX;  // by a lifecycle rule
@@ -30,7 +33,7 @@ struct Protection {
 // Returns the condition keys that a policy sees for a read of the object over TLS.
 s3::SentFacts facts_of_reading(const PlacedFile& file);
 
-// As if the file were written now.
+// Computes the protection that the file would have if it were written now.
 iam::Outcome<Protection> protection_of(const meta::View& view, PlacedFile file,
                                        std::uint64_t now_ms);
 

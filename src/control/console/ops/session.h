@@ -35,7 +35,8 @@ struct SignInRequest {
                 {"session_token", &session_token, admin::kSecret}};
     }
 };
-// WrongKey (403), TooManyAttempts.
+// Fails with WrongKey (403) if the key pair is not accepted, and with TooManyAttempts if the client
+// is rate-limited.
 runtime::Task<iam::Outcome<Entry>> sign_in(Call* call, SignInRequest request);
 
 // What the caller may do in IAM, as far as it decides what the page shows.
@@ -53,10 +54,10 @@ struct SessionFacts {
     std::string person;  // differs between two people who have the same ARN
     std::string kind;    // root, user, role or federated
     std::string access_key_id;
-    bool is_temporary = false;         // the key is
+    bool is_temporary = false;         // the session's key is a temporary one
     std::uint64_t now_ms = 0;          // by the clocks of the cluster
-    std::uint64_t ends_ms = 0;         // unless it is renewed
-    std::uint64_t latest_ms = 0;       // whatever happens
+    std::uint64_t ends_ms = 0;         // when the session ends unless it is renewed
+    std::uint64_t latest_ms = 0;       // no renewal goes beyond it
     std::vector<std::string> actions;  // the admin actions that the caller has
     IamRights iam;
     std::string s3_url;           // empty: this node serves no S3

@@ -22,7 +22,8 @@ struct S3Request {
     std::string key = {};
     std::vector<s3::QueryParam> query = {};
     std::vector<s3::Header> headers = {};
-    s3::SentFacts sent = {};  // as in s3::Question; only for authorization checks
+    // Condition keys with their values, as in s3::AuthzRequest. Only authorization checks use them.
+    s3::SentFacts sent = {};
 
     // `version`: as S3 writes it; empty: the newest.
     static S3Request of_object(std::string_view method, std::string bucket, std::string key,
@@ -47,16 +48,18 @@ class SessionClient {
 
     [[nodiscard]] s3::Context* context() const { return context_; }
     [[nodiscard]] const s3::Identity& who() const { return session_.identity(); }
-    // Without a path and a query.
+    // Returns the head of the console's request, without a path and a query.
     [[nodiscard]] const s3::RequestHead& bare_head() const { return head_; }
 
-    // The bucket, if the request is allowed. NoSuchBucket, AccessDenied.
+    // Returns the bucket if the request is allowed, and otherwise fails with NoSuchBucket or
+    // AccessDenied. `view` is a read snapshot of the metadata.
     [[nodiscard]] s3::S3Result<proto::Bucket> authorize(const meta::View& view,
                                                         const S3Request& request) const;
     // Like authorize(), for callers that continue after a denial, which is not logged. An error
     // counts as a denial, and is kept for status().
     [[nodiscard]] bool may(const meta::View& view, const S3Request& request);
-    // For ListBuckets and CreateBucket, as s3::authorize_service(). Nullopt: denied.
+    // Authorizes ListBuckets or CreateBucket. Returns nullopt if that is denied, and otherwise
+    // whether the caller may also see the buckets of others.
     [[nodiscard]] std::optional<bool> may_of_service(const meta::View& view,
                                                      const S3Request& request);
     // Returns the first error that may() has met. Check it before sending a response that relies on
@@ -65,7 +68,7 @@ class SessionClient {
 
     // Runs the handler of a request that has no body.
     runtime::Task<s3::S3Result<s3::Reply>> perform(S3Request request);
-    // The same for a request with a signature of its own.
+    // Like perform(), for a request with a signature of its own.
     runtime::Task<s3::S3Result<s3::Reply>> perform_signed(s3::RequestHead head);
     // Verifies the session's access key again. Fails with InvalidAccessKeyId if the key is deleted
     // or expired, or the user has signed out. The session's own timeout does not end work that has
@@ -89,7 +92,7 @@ class SessionClient {
     s3::S3Result<> status_;
 };
 
-// Zero if the record has none.
+// Returns the bucket's id, or zero if its record has none.
 base::BucketId id_of(const proto::Bucket& bucket);
 
 }  // namespace hamster::console

@@ -26,10 +26,10 @@ struct SignOnBegun {
     std::string proof;  // the page keeps it: other ports of the host get the cookie, but not this
     admin::Fields fields() { return {{"url", &url}, {"proof", &proof}}; }
 };
-// NoSuchProvider, ProviderFailed, TooManyAttempts.
+// Fails with NoSuchProvider, ProviderFailed or TooManyAttempts.
 runtime::Task<iam::Outcome<SignOnBegun>> begin_sign_on(Call* call, SignOnBeginRequest request);
 
-// Beside the proof: the query with which the provider has sent the browser back.
+// The fields other than `proof` are the query with which the provider has sent the browser back.
 struct SignOnFinishRequest {
     std::string proof;
     std::string state;

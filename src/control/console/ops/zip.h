@@ -20,9 +20,10 @@ struct Call;
 struct ZipRequest {
     std::string bucket;
     std::string prefix;
-    // Only these. Each follows the prefix; that of a folder ends with a slash. None: everything.
+    // The selected entries, relative to the prefix; the name of a folder ends with a slash. An
+    // empty list selects everything.
     std::vector<std::string> names;
-    std::optional<std::uint64_t> at_ms;
+    std::optional<std::uint64_t> at_ms;  // archive the folder as it was at this time
     admin::Fields fields() {
         return {{"bucket", &bucket, admin::kRequired},
                 {"prefix", &prefix},

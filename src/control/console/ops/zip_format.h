@@ -23,7 +23,8 @@ class ZipWriter {
     std::string begin(ZipEntry entry);
     // `crc`: CRC-32 of the data.
     std::string end(std::uint32_t crc);
-    // After the last entry: the next piece of the directory. Empty: the file is complete.
+    // Call it repeatedly after the last entry. It returns the next piece of the central directory,
+    // or "" when the archive is complete.
     std::string finish();
 
     // What it keeps in memory until the end.

@@ -18,10 +18,10 @@ class ZipNames {
   public:
     // A name that is taken gets a number: "a (2).txt".
     std::string of_file(std::string_view path);
-    // `path` and the result end with a slash. Empty: the archive has this folder already.
+    // `path` and the result end with a slash. Returns "" if the archive has this folder already.
     std::string of_folder(std::string_view path);
 
-    // About what it keeps in memory.
+    // Returns an estimate of the memory that it holds.
     [[nodiscard]] std::uint64_t bytes() const { return taken_.size() * 64; }
 
   private:

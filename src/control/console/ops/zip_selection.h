@@ -28,7 +28,7 @@ struct ZipObject {
 
 class ZipSelection {
   public:
-    // ValidationError.
+    // Fails with ValidationError if the request is not a valid selection.
     static iam::Outcome<ZipSelection> of(ZipRequest request);
 
     // Returns the next objects, possibly none. It may be called again after an error.
@@ -38,7 +38,7 @@ class ZipSelection {
     // Keys that were looked at so far.
     [[nodiscard]] std::uint64_t examined() const { return examined_; }
 
-    // What follows the folder in which the selection was made.
+    // Returns the object's key relative to the folder in which the selection was made.
     [[nodiscard]] std::string_view path_of(const ZipObject& object) const;
     [[nodiscard]] S3Request request_for(std::string_view method, const ZipObject& object) const;
     [[nodiscard]] std::string file_name() const;
