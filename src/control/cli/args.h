@@ -110,9 +110,9 @@ struct Verb {
 // The parsed flags and operands of one invocation.
 class Args {
   public:
-    // The value, or the flag's fallback; nullopt when neither is there.
+    // Returns the value, or else the flag's default, or nullopt if there is neither.
     [[nodiscard]] std::optional<std::string> value(std::string_view flag) const;
-    // The value of a flag that is required or has a fallback.
+    // Returns the value of a flag that is required or has a default.
     [[nodiscard]] std::string at(std::string_view flag) const;
     [[nodiscard]] bool is_on(std::string_view flag) const;  // switches
     [[nodiscard]] bool was_given(std::string_view flag) const { return given_.contains(flag); }
@@ -126,9 +126,10 @@ class Args {
     // Sets a flag. The value of a switch must be true, false or a synonym; otherwise returns
     // kInvalid.
     Result<void> take(const Flag& flag, std::string value, std::string source);
-    // kInvalid: a required flag is missing.
+    // Fails with kInvalid if a required flag is missing.
     [[nodiscard]] Result<void> check_required() const;
-    // kInvalid: a flag is given with one that it excludes, or without the one that it needs.
+    // Fails with kInvalid if a flag is given with one that it excludes, or without the one that it
+    // needs.
     [[nodiscard]] Result<void> check_combinations() const;
     [[nodiscard]] const Verb& verb() const { return *verb_; }
 
@@ -145,15 +146,16 @@ class Args {
 
     const Verb* verb_ = nullptr;
     std::map<std::string, std::string, std::less<>> given_;
-    std::map<std::string, std::string, std::less<>> said_;       // with the source
+    // each flag that was_set(), with its source
+    std::map<std::string, std::string, std::less<>> said_;
     std::map<std::string, std::string, std::less<>> spellings_;  // as typed
     std::vector<std::string> operands_;
 };
 
 struct Match {
     const Verb* verb = nullptr;
-    std::size_t words = 0;          // of the command line, that named it
-    const Flag* implied = nullptr;  // by an old spelling of the subcommand
+    std::size_t words = 0;          // how many words of the command line named it
+    const Flag* implied = nullptr;  // the flag that an old spelling of the subcommand stands for
 };
 
 // Finds the longest subcommand that `words` start with. The error suggests what was probably meant.
@@ -175,7 +177,7 @@ Error only_as_flag(const Flag& flag);
 std::optional<std::string_view> closest(std::string_view word,
                                         std::span<const std::string_view> candidates);
 
-// The word of `choices` that is `typed` in any case; else `typed`.
+// Returns the word of `choices` that equals `typed` regardless of case, or else `typed`.
 std::string as_choice(std::string_view typed, std::string_view choices);
 
 std::vector<std::string_view> split_words(std::string_view text);

@@ -10,7 +10,7 @@
 
 namespace hamster::cli {
 
-// Nullopt for a shell that we do not know.
+// Returns nullopt for an unknown shell.
 std::optional<std::string> completion(std::span<const Verb> verbs, std::string_view shell);
 
 }  // namespace hamster::cli

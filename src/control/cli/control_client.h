@@ -1,7 +1,7 @@
 // The client with which subcommands call an admin operation on a running node: over the Unix
 // control socket of its data directory, or over HTTP with -endpoint (remote/endpoint.h). A
-// subcommand does not notice which. An operation is identified by its handler function, and the
-// table in admin/operation.h has its route. Calls block.
+// subcommand does not notice which. An operation is identified by its handler function, from which
+// admin::operation_of() finds its route. Calls block.
 //
 // During an upgrade the node may run another release. A field that it does not send has its default
 // in the typed response, and -json prints the response as the node sent it.
@@ -22,7 +22,7 @@
 
 namespace hamster::cli {
 
-// unix:/absolute/path of the socket in a data directory.
+// Returns the address of the socket in a data directory, as unix:/absolute/path.
 std::string control_address(const std::string& data_dir);
 // Returns the address at which to reach its node: the socket outside of the disks if the node has
 // one (disks/spare_socket.h), or else control_address().

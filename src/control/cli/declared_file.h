@@ -23,6 +23,7 @@ struct DeclaredFile {
 // "-" is the standard input. The error has all faults, with their lines.
 Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal& terminal);
 
+// Converts the file to the form in which a node applies it at its start.
 std::shared_ptr<const node::Declared> for_start(const DeclaredFile& file);
 
 }  // namespace hamster::cli

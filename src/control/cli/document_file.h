@@ -10,9 +10,10 @@
 
 namespace hamster::cli {
 
-// UTF-8, never empty, and short enough for the control socket.
+// Fails unless the file is UTF-8, not empty, and short enough for the control socket.
 Result<std::string> read_document(const std::string& path);
-// The same for the policy of a user or a key. It prints the warnings that the console would show.
+// Reads the policy of a user or a key with read_document(), and prints the warnings that the
+// console would show.
 Result<std::string> read_policy(const std::string& path, Terminal& terminal);
 
 }  // namespace hamster::cli

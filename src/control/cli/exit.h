@@ -45,7 +45,7 @@ std::expected<T, Failure> or_exit(int exit_code, Result<T> result) {
 
 // Prints the error, if there is one, and returns the exit code.
 int report_exit(Terminal& terminal, const Exit& exit);
-// The same, for a subcommand that goes on after an error.
+// Like report_exit(), for a subcommand that goes on after an error.
 int report_failure(Terminal& terminal, const Failure& failure);
 
 }  // namespace hamster::cli

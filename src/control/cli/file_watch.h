@@ -19,11 +19,12 @@ class FileWatch {
     void note_read();
 
   private:
+    // Returns the inode, size and change time of all files, as one text.
     [[nodiscard]] std::string stamp() const;
 
     std::vector<std::string> paths_;
-    std::string read_;
-    std::string seen_;
+    std::string read_;  // the stamp() of the state that was read
+    std::string seen_;  // the stamp() at the last poll
 };
 
 }  // namespace hamster::cli

@@ -24,10 +24,11 @@ inline constexpr Flag kMasterKeyVault{
     "master-key-vault", "URL",
     "the same with Vault or OpenBao: https://HOST:PORT/transit/KEY, and VAULT_TOKEN", ""};
 
-// `random` outlives them.
+// `random` must outlive the wrappers.
 Result<crypto::KeyWrappers> key_wrappers(const Args& args, const Terminal& terminal,
                                          crypto::KeySource* random);
-// The same without -old-master-key, for `init`, where there is no earlier key.
+// Like key_wrappers(), but without -old-master-key. It is for `init`, where there is no earlier
+// key.
 Result<crypto::KeyWrappers> first_key_wrappers(const Args& args, const Terminal& terminal,
                                                crypto::KeySource* random);
 

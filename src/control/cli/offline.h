@@ -17,21 +17,23 @@
 
 namespace hamster::cli {
 
+// What to do if the node's directories do not exist yet.
 enum class Absent { kRefuse, kCreate };
 
 struct Offline {
     runtime::real::Loops* loops = nullptr;
     node::DiskOptions disks;
-    std::vector<std::string> labelled;  // where disks with a label were found
-    runtime::World* world =
-        nullptr;  // of the node; with `disks.set`, only in run_with_open_disks()
+    std::vector<std::string> labelled;  // paths with a label, the file that identifies a disk
+    // The node's clock, disk, network and random source. Only run_with_open_disks() sets this and
+    // `disks.set`.
+    runtime::World* world = nullptr;
 };
 // Returns the exit code. An error is printed, and exits with kExitFailed whatever its code is.
 using OfflineWork = std::function<runtime::Task<Result<int>>(const Offline*)>;
 
 // Runs `work`, if this user may use the disks. It opens and locks none of them.
 int run_without_opening_disks(const Args& args, Terminal& terminal, const OfflineWork& work);
-// The same, with the disks open.
+// Opens the disks and runs `work`, if this user may use them.
 int run_with_open_disks(const Args& args, Absent absent, Terminal& terminal,
                         const OfflineWork& work);
 

@@ -17,7 +17,7 @@ namespace hamster::cli {
 // given a folder of the developer.
 Result<void> check_ownership(const std::string& data_dir, bool is_for_development);
 
-// The part of that which refuses a directory of MinIO.
+// The part of check_ownership() that refuses a data directory of MinIO.
 Result<void> check_not_of_minio(const std::string& data_dir);
 
 // For root: why the owner of the directory could not read `file`, and what to do. It judges by

@@ -9,8 +9,9 @@
 
 namespace hamster::cli {
 
-// Flushes the output. nullopt: go on. Else the exit code: kExitOk if its reader has gone, as `head`
-// does; kExitFailed, with a message, if it could not be written.
+// Flushes the output. Returns nullopt if the subcommand may go on. Otherwise it returns the exit
+// code: kExitOk if the reader has gone, or kExitFailed, with a message, if the output could not be
+// written.
 std::optional<int> end_of_output(Terminal& terminal);
 
 }  // namespace hamster::cli

@@ -10,7 +10,7 @@
 
 namespace hamster::cli {
 
-// -log-level and HAMSTER_LOG_FORMAT.
+// Configures the log from -log-level and HAMSTER_LOG_FORMAT.
 Result<void> set_up_log(const Args& args, const Terminal& terminal);
 
 // Returns only the options that describe the node and its disks, such as name, address and zone.
@@ -23,7 +23,7 @@ Result<node::Options> serve_options(const Args& args, const Terminal& terminal);
 Result<node::Options> whole_options(const Args& args, const Terminal& terminal,
                                     crypto::KeySource* random);
 
-// From -admin, -s3 and -no-s3. Empty: there is none.
+// Returns the admin address that follows from -admin, -s3 and -no-s3, or "" if there is none.
 Result<std::string> admin_address_in(const Args& args);
 
 }  // namespace hamster::cli

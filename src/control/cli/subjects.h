@@ -30,7 +30,7 @@ struct Subject {
 
 // The overview of `hamster help` lists each subcommand of the first subject.
 std::span<const Subject> subjects();
-// Null: there is none.
+// Returns null if there is no such subject.
 const Subject* find_subject(std::string_view name);
 
 const Verb& verb_of(const Example& example);

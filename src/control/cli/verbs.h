@@ -29,7 +29,7 @@ inline constexpr Flag kJson{"json", "", "print JSON", ""};
 inline constexpr Flag kNoWait{"no-wait", "", "start it and return at once", ""};
 inline constexpr Flag kClientFlags[] = {kLocalNode, kJson};
 
-// Without -config. Each of them is a setting.
+// Returns the flags of `serve` except -config. Each of them is a setting.
 std::span<const Flag> serve_flags();
 
 std::span<const Verb> about_verbs();

@@ -29,15 +29,15 @@ struct SettingName {
     const Flag* flag = nullptr;     // null: there is none
     std::string old_variable = {};  // from an alias of the flag, if it has one
 
-    // foo-bar
+    // Returns its name in the configuration file, such as foo-bar.
     [[nodiscard]] std::string in_file() const;
 };
 
-// In the order of `hamster help serve`, then those without a flag.
+// Returns the settings in the order of `hamster help serve`, then those without a flag.
 std::span<const SettingName> setting_names();
-// Null: there is none. Old names count too.
+// Finds a setting by its variable, also by an old one. Returns null if there is none.
 const SettingName* find_setting(std::string_view variable);
-// Also foo-bar, -foo-bar, FOO_BAR and any other case.
+// Like find_setting(), but also accepts foo-bar, -foo-bar and FOO_BAR, in any case.
 const SettingName* find_written_setting(std::string_view written);
 // Returns the setting that an unknown name was probably meant to be, or null.
 const SettingName* nearest_setting(std::string_view written);

@@ -17,17 +17,19 @@ namespace hamster::cli {
 
 // Returns one or two pairs.
 Result<admin::RootCredentials> root_keys(const Args& args);
-// The same without refusing weak keys, for a subcommand that serves no clients.
+// Like root_keys(), but accepts weak keys. It is for a subcommand that serves no clients.
 Result<admin::RootCredentials> unchecked_root_keys(const Args& args);
 
 // Reads the pairs again, for a reload. Null if they do not come from files.
 using RootKeyReader = std::function<Result<admin::RootCredentials>()>;
 RootKeyReader root_key_reader(const Args& args);
 
-// The files that they come from now. None if one is a pipe, which cannot be read twice.
+// Returns the files that the pairs come from now, or none if one is a pipe, which cannot be read
+// twice.
 std::vector<std::string> root_key_files(const Args& args);
 
-// Of a -root-key-file: lines NAME=VALUE as systemd and shells read them.
+// Parses `saved`, the content of a -root-key-file: lines NAME=VALUE as systemd and shells read
+// them.
 Result<admin::RootCredentials> parse_root_keys(const std::string& path, std::string_view saved,
                                                bool allows_weak);
 

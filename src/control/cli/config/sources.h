@@ -29,7 +29,7 @@ struct FoundSetting {
 
 class Sources {
   public:
-    // Without a file. `env` may be null.
+    // Starts without a configuration file. `env` may be null.
     explicit Sources(Terminal::Lookup env) : env_(std::move(env)) {}
 
     // Parses the content of a file. Invalid lines are skipped, and fault() reports the first. With
@@ -37,7 +37,7 @@ class Sources {
     // name wins.
     void take(const std::string& path, std::string_view saved, base::Dialect dialect);
     void read(const std::string& path);
-    // With the file as it is now.
+    // Returns a copy that has read the file again.
     [[nodiscard]] Sources read_again() const;
 
     [[nodiscard]] const std::string& path() const { return path_; }  // empty: there is no file
@@ -46,9 +46,11 @@ class Sources {
     [[nodiscard]] std::optional<FoundSetting> in_variable(const std::string& variable) const;
     [[nodiscard]] std::optional<FoundSetting> in_file(const std::string& variable) const;
     [[nodiscard]] std::optional<FoundSetting> find(const std::string& variable) const;
-    // NAME or NAME_FILE, as it is set. Either of them in a variable wins over both in the file.
+    // Finds NAME or NAME_FILE, whichever is set. Either of them in a variable wins over both in the
+    // file.
     [[nodiscard]] std::optional<FoundSetting> find_secret(const std::string& variable) const;
-    // The same, with the content of the file of NAME_FILE as the value. That may be empty.
+    // Like find_secret(), but for NAME_FILE the value is the content of that file, which may be
+    // empty.
     [[nodiscard]] Result<std::optional<FoundSetting>> read_secret(
         const std::string& variable) const;
 

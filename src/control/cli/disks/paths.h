@@ -22,9 +22,9 @@ inline constexpr Flag kFastDir{
     "fast-dir", "DIR",
     "a directory on an SSD, for the metadata store and the indexes. Losing it loses nothing", ""};
 
-// /mnt/disk{1...4}, also {01...12} and {a...d}, and several ranges in one path.
+// Expands /mnt/disk{1...4}, also {01...12} and {a...d}, and several ranges in one path.
 Result<std::vector<std::string>> expand_ranges(const std::string& pattern);
-// Absolute, and without a slash at the end.
+// Returns the absolute path, without a slash at the end.
 std::string whole_path(const std::string& path);
 
 // Parses -data-dir, and whichever of the other disk flags the subcommand has.

@@ -8,9 +8,10 @@
 
 namespace hamster::cli {
 
-// For the node. Empty: there is no such directory, and the log says so.
+// Returns the address on which the node is to listen. If there is no usable directory, it logs that
+// and returns "".
 std::string make_spare_address(const std::string& disk_path);
-// For a subcommand. Empty: no node listens for this path.
+// Returns the address for a subcommand to call, or "" if no node listens for this path.
 std::string find_spare_address(const std::string& disk_path);
 // For a node with one disk. Unlinks the spare socket for this path, on which another node that once
 // had a disk there may still listen.

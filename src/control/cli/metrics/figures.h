@@ -17,13 +17,13 @@ std::string count(Figure value);    // 0.25, 12, 1234, 56.7k
 std::string whole(Figure value);    // 1234567
 std::string bytes(Figure value);    // 1.5 GiB
 std::string seconds(Figure value);  // 1.2 ms, 3 h 12 min
-// By the unit that ends the name of a metric or of a series of the history.
+// Formats `value` in the unit with which the name of its metric or series ends.
 std::string in_unit_of(std::string_view name, Figure value);
 
-// In characters; `text` is UTF-8.
+// Returns the width in characters; `text` is UTF-8.
 std::size_t width_of(std::string_view text);
 std::string cut_to(std::string_view text, std::size_t width);
-// Between two words if it can be, and "..." tells of the cut.
+// Cuts between two words if possible, and marks the cut with "...".
 std::string cut_at_word(std::string_view text, std::size_t width);
 
 using Row = std::vector<std::string>;

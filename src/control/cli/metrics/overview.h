@@ -30,6 +30,7 @@ struct Overview {
         Figure open_descriptors, descriptor_limit;
         admin::Fields fields();
     };
+    // A class of requests that has its own concurrency limit and queue under overload.
     struct WorkClass {
         std::string name;
         Figure limit, working, queued, admitted, refused, wait_p99_s;
@@ -56,7 +57,7 @@ struct Overview {
     std::string time;
     std::optional<std::string> leader;
     Figure bucket_count, objects, object_bytes, unreadable_objects;
-    Figure repair_backlog_bytes, repaired_bytes;  // the second per second
+    Figure repair_backlog_bytes, repaired_bytes;  // `repaired_bytes` is per second
     Traffic traffic;                              // of all nodes
     std::vector<Alarm> alarms;                    // the worst first
     std::vector<Durability> durability;           // empty: not known
@@ -70,7 +71,7 @@ struct Overview {
 std::vector<std::string> overview_metrics();
 // Without `before`, or for a node that was silent then, there are no rates.
 Overview overview_between(const admin::ClusterMetrics* before, const admin::ClusterMetrics& now);
-// With the counts since each node's start in the place of the rates.
+// Returns an overview with the counts since each node's start in place of the rates.
 Overview overview_since_start(const admin::ClusterMetrics& now);
 
 }  // namespace hamster::cli

@@ -23,7 +23,7 @@ struct FrameLine {
 std::vector<FrameLine> frame_of(const Overview& overview, const admin::MetricsHistory* history,
                                 Canvas canvas);
 
-// Of overview_since_start().
+// Formats a result of overview_since_start().
 std::string summary_of(const Overview& overview);
 
 }  // namespace hamster::cli

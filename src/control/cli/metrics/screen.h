@@ -16,12 +16,12 @@
 
 namespace hamster::cli {
 
-// Of standard output. If that is no terminal: a usual width, and any height.
+// Returns the size of standard output. If that is no terminal, it has a usual width and any height.
 Canvas canvas_of(const Terminal& terminal);
 
 class Screen {
   public:
-    // Standard input and output are a terminal that can move its cursor.
+    // Whether standard input and output are a terminal that can move its cursor.
     static bool is_possible(const Terminal& terminal);
 
     explicit Screen(Terminal* terminal);

@@ -23,13 +23,15 @@ struct ServeCommand {
     }
 };
 
-// Expands ranges such as {1...4}. Returns kInvalid if a drive is on another machine.
+// Expands ranges such as {1...4}. "Drive" is MinIO's word for a disk: a directory to store in.
+// Returns kInvalid if a drive is on another machine.
 Result<std::vector<std::string>> local_drives(const std::vector<std::string>& patterns);
 
 Result<ServeCommand> serve_command_for(const Args& args, const std::vector<std::string>& drives,
                                        const Terminal& terminal);
 
-// Without the variables that the command has taken, and with MinIO's older names for root's keys.
+// Returns `terminal` without the variables that `serve` has consumed, and with MinIO's older names
+// for root's keys.
 Terminal terminal_for_serve(const Args& args, const ServeCommand& serve, const Terminal& terminal);
 
 struct Configured {

@@ -13,7 +13,7 @@
 namespace hamster::cli::minio {
 
 struct OpenIdClient {
-    std::string variable = {};  // that has `config_url`
+    std::string variable = {};  // the name of the variable that has `config_url`
     std::string config_url = {};
     std::string issuer = {};  // empty: the provider has not told it
     proto::TokenRule rule = {};

@@ -15,18 +15,18 @@
 
 namespace hamster::cli::minio {
 
-// If true, MinIO's variables also apply to a store that `server` did not create. If false, they
-// never apply.
+// The name of a variable. If it is true, MinIO's variables also apply to a store that `server` did
+// not create. If it is false, they never apply.
 inline constexpr const char* kSwitch = "HAMSTER_MINIO_VARIABLES";
 
 using Values = std::map<std::string, std::string, std::less<>>;
 
 // `values` win over the variables of `terminal`.
 Terminal with_values(const Terminal& terminal, Values values);
-// With the lines of MINIO_CONFIG_ENV_FILE.
+// Returns `terminal` with the variables of MINIO_CONFIG_ENV_FILE added.
 Result<Terminal> with_env_file(const Terminal& terminal);
 
-// Without the blanks around them, and without empty ones.
+// Splits a list. The items are trimmed, and empty ones are dropped.
 std::vector<std::string> items_of(std::string_view list, std::string_view separators = ",");
 
 // A snapshot of the environment. take() marks a variable as used and look() does not, so that the
@@ -37,9 +37,10 @@ class Variables {
 
     [[nodiscard]] std::string look(std::string_view name) const;
     std::string take(const std::string& name);
-    // kInvalid: it is no word for on or off.
+    // Returns nullopt if the variable is not set. Fails with kInvalid if it is no word for on or
+    // off.
     Result<std::optional<bool>> take_switch(const std::string& name);
-    // What follows `name` in those that are called NAME or NAME_ID: "" or "_ID".
+    // Returns the suffixes of the variables that are called NAME or NAME_ID: "" or "_ID".
     [[nodiscard]] std::set<std::string> endings_of(std::string_view name) const;
     [[nodiscard]] bool was_taken(const std::string& name) const { return taken_.contains(name); }
 

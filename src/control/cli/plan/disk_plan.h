@@ -16,7 +16,7 @@ namespace hamster::cli::planning {
 
 using HostDisks = std::vector<std::uint64_t>;  // the sizes of their file systems
 
-// "4T,4T,8T" or "2x4T,8T". kInvalid.
+// Parses a list such as "4T,4T,8T" or "2x4T,8T". Fails with kInvalid if it is malformed.
 Result<HostDisks> parse_host(std::string_view text);
 
 struct PlanRequest {
@@ -40,7 +40,7 @@ struct PlannedDisk {
 
 struct Addition {
     std::uint64_t disk_bytes = 0;
-    std::size_t host = 0;  // the number of hosts: a new one
+    std::size_t host = 0;  // an index into the hosts; one past the last means a new host
     Outcome outcome;
 };
 
@@ -52,13 +52,13 @@ struct DiskPlan {
     // Up to so many bytes of objects, any one dead disk is rebuilt onto the others.
     std::uint64_t rebuilds_up_to = 0;
     std::vector<Outcome> others;      // profiles that fit too
-    std::vector<Addition> additions;  // each size at its best place; the smallest first
+    std::vector<Addition> additions;  // each size on its best host; the smallest first
     std::optional<Addition> best;     // nullopt: none of them helps
 
     bool serves_without_a_host = false;  // reads and writes, whichever host it is
 };
 
-// kInvalid: too many disks, or too few for the profile.
+// Fails with kInvalid if there are too many disks, or too few for the profile.
 Result<DiskPlan> make_plan(const PlanRequest& question);
 
 }  // namespace hamster::cli::planning

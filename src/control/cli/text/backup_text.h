@@ -1,6 +1,6 @@
 // The warning that subcommands print when they rewrite existing objects, for example to re-encode
-// or encrypt them. Rewritten objects get new blobs, which an older backup of the metadata does not
-// know, so the operator has to take a new backup.
+// or encrypt them. Rewritten objects get new blobs (stored bodies), which an older backup of the
+// metadata does not know, so the operator has to take a new backup.
 #pragma once
 
 #include <string_view>

@@ -8,7 +8,7 @@
 
 namespace hamster::cli {
 
-// Of a node that serves S3.
+// Returns the S3 URL of a node, which must serve S3.
 std::string s3_url_of(const node::Options& options);
 
 // The text contains root's secret key, so print it to a terminal, never to a log. Empty if S3 is

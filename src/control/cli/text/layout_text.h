@@ -14,7 +14,7 @@ namespace hamster::cli {
 std::string layout_text(const admin::LayoutStatus& layout);
 // What a member that is leaving has still to give away; empty for others.
 std::string leaving_text(const admin::MemberStatus& member);
-// Of a member whose disk is full: that, and whether space is coming.
+// For a member whose disk is full: says so, and whether space is being freed.
 std::string full_text(const admin::MemberStatus& member);
 // What the reconciler of a member has to restore; empty: nothing.
 std::string repair_text(const admin::MemberStatus& member);

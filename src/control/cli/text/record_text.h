@@ -12,7 +12,7 @@ namespace hamster::cli {
 // When, who, what, and from where. Without a line feed.
 std::string record_line(const admin::AuditRecord& record);
 
-// For `status`.
+// Describes what the feed holds, for `hamster status`.
 std::string extent_text(const admin::FeedExtent& feed);
 // How far back a search can see, as sentences.
 std::string reach_text(const admin::AuditPage& page);

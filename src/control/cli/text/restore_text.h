@@ -17,7 +17,7 @@ bool would_be_exact(const admin::RestorePreview& whole);
 std::string restore_key_line(const admin::RestoreKey& key);
 std::string restore_preview_text(const std::string& bucket, const std::string& prefix,
                                  const admin::RestorePreview& whole);
-// `node_flags`: as flags_of_node().
+// `node_flags` is a result of flags_of_node().
 std::string restore_outcome_text(const admin::RestoreJob& job, const std::string& node_flags);
 std::string restore_progress_text(std::uint64_t keys, std::uint64_t expected_keys);
 

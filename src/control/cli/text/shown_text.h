@@ -19,7 +19,7 @@ std::string shell_word(std::string_view text);
 // Only what a terminal takes for a command becomes \xNN. What escape_for_display() wrote stays as
 // it is.
 std::string without_controls(std::string_view text);
-// As that, but the direction of writing cannot be changed either.
+// Like without_controls(), but the direction of writing cannot be changed either.
 std::string for_terminal(std::string_view text);
 // The same JSON value: the controls that JSON allows in a string become \uNNNN.
 std::string json_for_terminal(std::string_view text);

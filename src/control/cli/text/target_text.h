@@ -13,7 +13,7 @@ namespace hamster::cli {
 std::string backlog_text(const admin::TargetStatus& target);
 // "for 3 min: the receiver answers 500". Empty: it does not fail.
 std::string failure_text(const admin::TargetStatus& target);
-// Its lines in `hamster status`, each with its end.
+// Returns the target's lines in `hamster status`, each ending with a line feed.
 std::string target_lines(const admin::TargetStatus& target);
 
 }  // namespace hamster::cli

@@ -16,7 +16,8 @@ Exit run_serve(const Args& args, Terminal& terminal);
 // What `server` adds. Each may be null.
 struct ServeHooks {
     std::function<Result<void>(crypto::KeySource*, node::Options*)> adjust;
-    std::function<bool(const node::Identity&)> may_serve;  // as in node::BootstrapOptions
+    // Called before the node is opened. If it returns false, the command ends instead.
+    std::function<bool(const node::Identity&)> may_serve;
     std::function<void(const node::Options&)> on_ready;
 };
 Exit run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hooks);
