@@ -19,11 +19,11 @@ namespace hamster::bench {
 
 class Bodies {
   public:
-    // `seed`: random. The pointers outlive it.
+    // `seed` must be random. The pointers must outlive this object.
     Bodies(const Options* options, const Plan* plan, std::uint64_t seed)
         : options_(options), plan_(plan), seed_(seed) {}
 
-    // Before the phase, on all cores. It takes half of the phase's time, 8 s at most.
+    // Hashes bodies before the phase, on all cores. It takes half of the phase's time, 8 s at most.
     runtime::Task<void> hash_ahead(runtime::World* world, const runtime::Stop* stop);
     // Sets the seed and the hash of a PUT. If it returns false, call hash_now(). Both may be called
     // from any loop.

@@ -41,7 +41,7 @@ class Connection {
 
   private:
     runtime::Task<Result<void>> attempt(const Request* request, Outcome* outcome);
-    // False: the server has answered instead of asking for the body.
+    // Returns false if the server has responded instead of asking for the body.
     runtime::Task<Result<bool>> send(const Request* request);
     Result<void> take(Content* expected, base::Bytes content, bool is_object, Outcome* outcome);
 

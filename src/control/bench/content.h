@@ -14,7 +14,7 @@ namespace hamster::bench {
 
 class Content {
   public:
-    // Of an object with `size` bytes.
+    // The content of the object with the number `object`, which has `size` bytes.
     Content(std::uint64_t size, std::uint64_t object, std::uint64_t seed);
 
     void fill(std::uint64_t offset, base::MutableBytes out) const;

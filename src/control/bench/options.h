@@ -35,26 +35,26 @@ struct Options {
     std::optional<std::uint64_t> requests;  // ends the run instead of the duration
     std::uint64_t objects = 0;              // prepared; for put: keys to write over, 0: all new
     std::uint64_t page = 1000;              // keys per listing
-    int server_pid = 0;
-    bool keep = false;
-    bool reuse = false;
-    bool verify = false;
+    int server_pid = 0;   // a local process whose CPU and memory are reported too; 0: none
+    bool keep = false;    // leave the bucket and the objects afterwards
+    bool reuse = false;   // read the objects that an earlier run has kept
+    bool verify = false;  // compare the content of every GET, not only its length
     bool unsigned_payload = false;
     bool expects_continue = false;
-    bool backs_off = true;  // after a refusal
-    bool insecure = false;
+    bool backs_off = true;  // pause after the server has throttled a request
+    bool insecure = false;  // accept any TLS certificate
     bool json = false;
 };
 
 std::string_view name_of(Mode mode);
 Result<Mode> parse_mode(std::string_view text);
-// 512, 4KiB, 64MiB, 1GiB; also KB, MB, GB and the bare letters, all of them binary.
+// Parses 512, 4KiB, 64MiB or 1GiB; also KB, MB, GB and the bare letters, all of them binary.
 Result<std::uint64_t> parse_size(std::string_view text);
-// 500ms, 10s, 5m, 1h; a bare number is seconds.
+// Parses 500ms, 10s, 5m or 1h; a bare number is seconds.
 Result<std::chrono::microseconds> parse_duration(std::string_view text);
-// http://host[:port], https://host[:port], IPv6 in brackets.
+// Parses http://host[:port] or https://host[:port], with IPv6 addresses in brackets.
 Result<http::Origin> parse_endpoint(std::string_view text);
-// The largest unit in which `bytes` is short: "4 KiB".
+// Formats a size in the largest unit in which it is short, such as "4 KiB".
 std::string size_text(std::uint64_t bytes);
 
 }  // namespace hamster::bench

@@ -28,20 +28,21 @@ struct Client {
     bool listed = false;             // list: it has asked for a page before
 };
 
-// Any loop.
+// It may be used from all event loops at once.
 class Plan {
   public:
-    // To measure: the objects that exist are [0, end). Otherwise [first, end) are made or removed.
+    // Objects are numbered. For `kMeasure`, those in [0, end) exist. The other phases create or
+    // delete those in [first, end).
     Plan(const Options* options, Phase phase, std::uint64_t first, std::uint64_t end);
 
-    // nullopt: the phase has nothing more to do.
+    // Returns nullopt if the phase has nothing more to do.
     std::optional<Request> next(Client* client);
     // Parses a listing response, stores the client's continuation token, and returns the number of
     // keys.
     std::uint64_t take_listing(Client* client, std::string_view xml) const;
     [[nodiscard]] bool measures() const { return phase_ == Phase::kMeasure; }
     [[nodiscard]] std::uint64_t object_of_put(std::uint64_t number) const;
-    // Objects [0, this) may exist now.
+    // Returns the number below which objects may exist now.
     [[nodiscard]] std::uint64_t objects_end() const;
 
     // Keys that one request of the clean-up deletes: the limit of DeleteObjects.

@@ -15,7 +15,7 @@
 
 namespace hamster::bench {
 
-// Of one loop, then of all.
+// The counts and latencies of one event loop or, after merge(), of all.
 struct Tally {
     std::array<Histogram, kOps> latency_us;  // of successes, by Op
     std::map<std::string, std::uint64_t> errors;

@@ -23,11 +23,11 @@ struct Request {
     std::string_view method = "GET";
     std::string path;                // encoded
     std::string query;               // canonical: sorted, encoded
-    std::uint64_t object = 0;        // whose content goes out, or comes back
-    std::uint64_t sends_object = 0;  // bytes of it in the body
+    std::uint64_t object = 0;        // the number of the object whose content is sent or read
+    std::uint64_t sends_object = 0;  // bytes of that object in the request body
     std::uint64_t number = 0;        // among the PUTs of its phase
     std::uint64_t seed = 0;          // of the content that goes out
-    std::string object_hash;         // of that, as in x-amz-content-sha256
+    std::string object_hash;         // of that content, as in x-amz-content-sha256
     std::string body;                // without an object: the body itself
     bool expects_continue = false;   // the body waits until the server asks for it
     std::string content_md5;         // base64; empty: none
@@ -48,7 +48,7 @@ class Signer {
     s3::SigningIdentity identity_;
     std::string host_;
     std::uint64_t second_ = 0;
-    // These four follow from it.
+    // These four are derived from `second_`, the time of the last request.
     std::string date_;
     s3::Scope scope_;
     std::string credential_;

@@ -43,15 +43,16 @@ class Worker {
     Worker(runtime::World* world, Shared* shared, std::size_t first, std::size_t step,
            std::size_t clients);
 
-    // On its own loop, like run().
+    // Connects all clients. Call it, like run(), on the worker's own loop.
     runtime::Task<Result<void>> connect();
-    // Until the plan is done, the span is over or a stop was asked for.
+    // Sends requests until the plan is done, the span is over or a stop is requested. The result is
+    // always true.
     runtime::Task<bool> run(Plan* plan, const Bodies* bodies, Span span);
 
     [[nodiscard]] runtime::World* world() const { return world_; }
-    // After run().
+    // Returns the counts and latencies of the phase. Call it after run().
     [[nodiscard]] const Tally& tally() const { return tally_; }
-    // Any loop, at any time.
+    // These three show the progress of the phase. They may be called on any loop, at any time.
     [[nodiscard]] std::uint64_t done() const { return done_.load(std::memory_order_relaxed); }
     [[nodiscard]] std::uint64_t moved() const { return moved_.load(std::memory_order_relaxed); }
     [[nodiscard]] std::uint64_t failed() const { return failed_.load(std::memory_order_relaxed); }
@@ -64,7 +65,7 @@ class Worker {
     };
     runtime::Task<void> serve(Member* member, Plan* plan, const Bodies* bodies);
     [[nodiscard]] bool is_over() const;
-    // Or until the phase is over.
+    // Waits until `time`, or until the phase is over.
     runtime::Task<void> wait_until(runtime::Time time);
     // The pause that a client makes after this outcome.
     runtime::Micros pause_after(Member* member, const Plan& plan, const Outcome& outcome);
