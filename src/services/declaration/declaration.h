@@ -17,6 +17,7 @@
 
 namespace hamster::declaration {
 
+// An error in a declaration.
 struct DeclarationFault {
     std::uint32_t line = 0;  // from 1; here and below, 0: it comes from no file
     std::string text{};      // it holds no secret
@@ -53,6 +54,7 @@ struct DeclaredKey {
     std::optional<std::string> policy{};        // empty: none
 };
 
+// An IAM entity: a user, group, role, policy or identity provider.
 struct DeclaredEntity {
     std::uint32_t line = 0;
     // Its kind and name are always declared. `groups` holds names, `attached` holds names or ARNs
@@ -60,7 +62,7 @@ struct DeclaredEntity {
     // encrypted secret.
     proto::Entity entity{};
     std::map<int, std::uint32_t> named{};  // as in DeclaredCluster
-    // These three of a user.
+    // These three apply only to a user.
     std::optional<bool> disabled{};
     std::optional<proto::Quota> quota{};
     std::vector<DeclaredKey> keys{};
@@ -88,7 +90,8 @@ struct DeclaredBucket {
     std::map<proto::BucketSetting::SettingCase, DeclaredSetting> settings{};
 };
 
-// These two as the requests of the admin API have them, whose handlers check the values.
+// A webhook and a remote (another S3 store) have their values as the requests of the admin API have
+// them, whose handlers check the values.
 struct DeclaredWebhook {
     std::uint32_t line = 0;
     std::string name{};
@@ -109,6 +112,7 @@ struct DeclaredRemote {
     std::optional<std::string> ca{};
     std::optional<bool> virtual_hosted{};
     std::optional<std::uint64_t> bytes_per_second{};
+    // The kinds of difference that the operator accepts in its replicas (replication/accepted.h).
     std::optional<std::vector<std::string>> accept{};
 };
 

@@ -22,8 +22,8 @@ inline constexpr std::size_t kMaxDeclarationBytes = 16U << 20U;  // 10,000 users
 using ReferenceReader = std::function<Result<std::string>(const std::string& reference)>;
 
 struct DeclarationFile {
-    Declaration declaration{};               // of no use if there are faults
-    std::vector<DeclarationFault> faults{};  // by line
+    Declaration declaration{};               // unusable if there are faults
+    std::vector<DeclarationFault> faults{};  // the errors, ordered by line
     std::string text{};                      // the input as UTF-8, which parses the same
 };
 // Validates each value, but not that a name refers to something, which may exist only in the
@@ -37,7 +37,7 @@ std::string declaration_text(const Declaration& declaration);
 // spelled them, and in fields that the metadata state machine has set. Either may be empty.
 bool is_written_alike(const proto::BucketSetting& a, const proto::BucketSetting& b);
 
-// A JSON schema, for editors.
+// Returns the JSON schema of the file, for editors.
 std::string declaration_schema();
 
 }  // namespace hamster::declaration

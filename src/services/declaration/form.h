@@ -36,13 +36,15 @@ struct Form {
         kText,
         kCount,
         kSize,
+        // A duration, in milliseconds.
         kSpan,
         kDate,
-        kSecret,   // a text, or a reference to one. It is one line
-        kContent,  // the same, of any lines
-        kPolicy,   // that, or YAML
+        kSecret,   // a text of one line, or a reference (env:NAME or file:PATH) to one
+        kContent,  // like kSecret, with any number of lines
+        kPolicy,   // like kContent, or a policy written as YAML
         kList,     // of `item`. A single one needs no brackets
         kNames,    // a map from names that the user chooses to `item`
+        // A map with the fixed names in `fields`.
         kFields,
     };
     Kind kind = kWord;
@@ -71,16 +73,16 @@ const Form& form_of_file();
 
 // The content at one position of a file, independent of how it was spelled.
 struct Value {
-    std::string name{};  // of a member
+    std::string name{};  // its name in the enclosing map, of which it is a "member"
     std::uint32_t line = 0;
     std::string text{};       // a policy is JSON without blanks
     std::string reference{};  // as in DeclaredSecret
     std::uint64_t number = 0;
-    bool is_word = false;  // `number` says which
+    bool is_word = false;  // it is one of Form::words, and `number` is its index
     bool is_good = true;   // false if an error was reported for it, or for a part of it
     std::vector<Value> items{};
 
-    // Null or nullopt: there is no such member.
+    // These return null or nullopt if there is no such member. A "switch" is a boolean.
     [[nodiscard]] const Value* find(std::string_view member) const;
     [[nodiscard]] std::optional<std::string> text_at(std::string_view member) const;
     [[nodiscard]] std::optional<std::uint64_t> number_at(std::string_view member) const;
@@ -100,8 +102,9 @@ using Faults = std::vector<DeclarationFault>;
 inline constexpr std::size_t kMaxFaults = 100;  // nobody reads more
 void add_fault(Faults* faults, std::uint32_t line, std::string_view text);
 
+// Validates a whole file against form_of_file(), and adds the errors to `faults`.
 Value read_value(const Yaml& root, const ReferenceReader& references, Faults* faults);
-// Fields come in the order of the form, and names in that of their bytes.
+// Converts a value to YAML. Fields come in the order of the form, and names in that of their bytes.
 Yaml written(const Value& value, const Form& form);
 std::string number_text(std::uint64_t number, Form::Kind kind);
 
@@ -112,8 +115,9 @@ Named store(const Value& value, const Form& form, google::protobuf::Message* mes
 Value shown(const google::protobuf::Message& message, const Form& form,
             const Named* named = nullptr);
 
-// The same for the message of a bucket setting. A map of fields describes the whole message, and
-// any other form its first field. A message without fields is a switch that is on.
+// Like store() and shown(), for the message of a bucket setting. A map of fields describes the
+// whole message, and any other form its first field. A message without fields is a switch that is
+// on.
 void store_setting(const Value& value, const Form& form, google::protobuf::Message* message);
 Value shown_setting(const google::protobuf::Message& message, const Form& form);
 

@@ -11,15 +11,17 @@
 
 namespace hamster::declaration {
 
-// It ends with a slash, and has nothing that a policy would take for a pattern.
+// Whether `text` ends with a slash, and has nothing that a policy would take for a pattern.
 bool is_public_folder(std::string_view text);
 
-// Block Public Access, with its two blocks of policies lifted. Those of ACLs stay.
+// Returns the Block Public Access `setting` with its two blocks of policies lifted. Those of ACLs
+// stay.
 proto::BucketSetting allowing_public_policy(proto::BucketSetting setting);
 
 // A policy with and without the statement that lets everybody read all objects, under any Sid. One
 // of the two is the given document. An empty document is no policy.
 struct PublicObjects {
+    // Whether the given document has that statement.
     bool has_it = false;
     std::string with;
     std::string without;
@@ -32,7 +34,7 @@ Result<PublicObjects> public_objects_in(const std::string& bucket, const std::st
 // public than it declares.
 Result<void> fold_public_folders(DeclaredBucket* bucket, const proto::DescribedBucket& now);
 
-// The reverse, as far as fold_public_folders() would give the same policy again.
+// Reverses fold_public_folders(), as far as that would give the same policy again.
 void unfold_public_folders(DeclaredBucket* bucket);
 
 }  // namespace hamster::declaration

@@ -13,7 +13,7 @@
 
 namespace hamster::declaration {
 
-// Its lines are those of `json`.
+// Parses a policy. The line numbers in the tree are those of `json`.
 access::PolicyResult<Yaml> policy_tree(std::string_view json);
 
 // Returns JSON without whitespace. But if `lines` is given, each value gets its own line, and its

@@ -16,15 +16,15 @@ namespace hamster::declaration {
 struct Yaml {
     enum class Kind : std::uint8_t {
         kNull,
-        kBare,   // without quotes: it may be a number or a switch
+        kBare,   // without quotes: it may be a number or a boolean
         kText,   // written with quotes if a program could take it for anything else
         kBlock,  // text that begins in the next line
         kList,
         kMap,
     };
     Kind kind = Kind::kNull;
-    std::uint32_t line = 0;  // of a member: that of its name
-    std::string name{};      // of a member
+    std::uint32_t line = 0;  // for an entry of a map, the line of its key
+    std::string name{};      // its key, if it is an entry ("member") of a map
     std::string text{};
     std::vector<Yaml> items{};
 
