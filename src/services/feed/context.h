@@ -1,7 +1,8 @@
 // The options and the parts of the node that the consumers of the change feed share. The change
 // feed has one record for each change of the cluster, in order; webhooks, the audit export and
 // point-in-time restores work from it. The Context owns none of these parts, which must outlive the
-// consumers. Use it on the control loop.
+// consumers. Use it on the control loop (the node's one event loop for Raft and background work). A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <chrono>
@@ -29,6 +30,7 @@ struct Context {
     meta::Replica* metadata = nullptr;
     objects::Service* objects = nullptr;
     keys::KeyRing* key_ring = nullptr;
+    // The cluster secret, the key that all members share.
     const crypto::SecretRing* secrets = nullptr;
     crypto::KeySource* keys = nullptr;
     const s3::Settings* s3 = nullptr;
@@ -37,12 +39,14 @@ struct Context {
     base::NodeId node = {};
     std::string node_name = {};
     Options options = {};
+    // While it is closed, as in a copy of a store, nothing may be sent to other systems.
     const jobs::EgressGate* egress_gate = nullptr;
-    // Set by Readers.
+    // FeedConsumers sets these three.
     runtime::Gate* gate = nullptr;  // for the tasks that consumers spawn, while it is open
     NodeStream* node_stream = nullptr;
     jobs::Group* group = nullptr;
 
+    // The interval at which the consumers poll for work.
     [[nodiscard]] runtime::Micros look_every() const {
         return std::chrono::milliseconds(options.look_every_ms);
     }

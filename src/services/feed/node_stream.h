@@ -3,8 +3,9 @@
 // takes them.
 //
 // Records are sorted into classes ("lanes"), each with its own limits on bytes per day and on
-// memory. So nobody can fill the export's locked bucket, and no class crowds out another. A record
-// over the limit is dropped, but counted in a LEFT_OUT record. It can be used from any event loop.
+// memory. So nobody can fill the export's locked bucket, and no class can use up the limit of
+// another. A record over the limit is dropped, but counted in a LEFT_OUT record. It can be used
+// from any event loop.
 #pragma once
 
 #include <array>
@@ -27,6 +28,7 @@ struct Lane {
     proto::FeedRecord::Kind kind;
     std::uint64_t bytes_per_day;
     std::uint64_t bytes_at_once;  // the burst that is allowed after a quiet time
+    // The most that may wait in memory.
     std::uint64_t bytes_held;
     bool is_shared_out;  // whether one user or address gets only a part of the limit
 };
@@ -60,9 +62,10 @@ class NodeStream final : public s3::AuditSink {
     // Buffered records stay until they are taken. Reads of the export's own files get no record, or
     // a program that reads each new file would cause the next one.
     void follow(const proto::FeedTarget& target);
+    // Adds a record. `standing` says how well the sender of the request was authenticated.
     void note(s3::AuthLevel standing, proto::FeedRecord record) override;
 
-    // The cost of what take() would give; 0: nothing.
+    // Returns the sum of cost_of() over what take() would return.
     [[nodiscard]] std::uint64_t held_bytes() const;
     // Removes and returns all records in the order of arrival, followed by a LEFT_OUT record for
     // each lane that has dropped some. They are normalized (meta::normalize_record() in

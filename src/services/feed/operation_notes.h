@@ -1,7 +1,8 @@
 // Adds a record to the change feed for admin operations that commit no metadata command of their
 // own, such as a scrub, so that the audit log shows them. The operation has already happened by
 // then, so it neither fails nor waits long for its record: while the cluster has no leader, the
-// record waits in memory. Use it on the control loop.
+// record waits in memory. Use it on the control loop (the node's one event loop for Raft and
+// background work).
 #pragma once
 
 #include <cstddef>
@@ -21,7 +22,8 @@ class OperationNotes {
     // `context` outlives it.
     explicit OperationNotes(const Context* context) : context_(context) {}
 
-    // Returns when the record is in the feed, or after kWaitMs. Does nothing below format level 11.
+    // Returns when the record is in the feed, or after kWaitMs. Does nothing while the cluster's
+    // format level is below 11.
     runtime::Task<void> note(proto::Caller caller, std::string subject);
 
   private:

@@ -11,7 +11,7 @@
 namespace hamster::feed {
 
 struct Options {
-    // how often to poll for targets, restores and expired records
+    // How often to poll for targets (webhooks and the audit export), restores and expired records.
     std::uint64_t look_every_ms = 1000;
     // The audit export's least time between two rounds, unless the backlog is large: for the feed,
     // and for a node's own records (node_stream.h). An unauthenticated client can cause a file of

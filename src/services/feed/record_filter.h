@@ -18,7 +18,8 @@ namespace hamster::feed {
 // A set of record kinds. It can also hold named groups of kinds, such as "delete" or "access".
 class KindChoice {
   public:
-    // kInvalid says which names there are. No names: all records.
+    // Without names, the set has all records. Fails with kInvalid for an unknown name, and lists
+    // the valid ones.
     static Result<KindChoice> of(std::span<const std::string> names);
     static std::vector<std::string_view> names_of_groups();
 
@@ -32,14 +33,15 @@ class KindChoice {
 // A record must match every field that is not empty.
 struct RecordFilter {
     // These three ignore case, like names in IAM.
-    std::string user = {};     // or the role, or the person behind a role or behind sudo
-    std::string subject = {};  // or the policy or group that it gets or loses; or its user
+    std::string user = {};  // or the role, or the person behind a role or behind sudo
+    // what was changed, or the policy or group that it gets or loses, or its user
+    std::string subject = {};
     std::string operation = {};
     std::string access_key = {};
     std::string bucket = {};
     std::string key = {};
     std::string prefix = {};
-    std::string version_id = {};  // its name (meta/schema/origin.h), or our own id
+    std::string version_id = {};  // the id that clients see (meta/schema/origin.h), or our own id
     std::optional<proto::Cause> cause = {};
     KindChoice kinds = {};
 
@@ -49,12 +51,12 @@ struct RecordFilter {
     [[nodiscard]] std::string_view required_bytes() const;
 };
 
-// Empty if `details` have no text of this name.
+// Returns the string `name` of `details`; empty if there is none.
 std::string text_in_details(std::string_view details, std::string_view name);
-// The name of the policy that a user, a group or a role got or lost, from the `details` of its
-// record. Empty: the operation was about something else.
+// Returns the name of the policy that a user, a group or a role got or lost, from the `details` of
+// its record; empty if the operation was about something else.
 std::string policy_in_details(std::string_view operation, std::string_view details);
-// The same for the group that a user joined or left.
+// Like policy_in_details(), for the group that a user joined or left.
 std::string group_in_details(std::string_view operation, std::string_view details);
 
 }  // namespace hamster::feed

@@ -11,7 +11,7 @@
 
 namespace hamster::feed {
 
-// Empty: the value means "none", or this release does not know it.
+// These return an empty name if the value means "none", or this release does not know it.
 std::string_view name_of(proto::FeedRecord::Kind kind);
 std::string_view name_of(proto::Cause cause);
 std::string_view name_of(proto::RetentionMode mode);

@@ -1,7 +1,7 @@
 // Searches the change feed, which is the audit log, for records that match a filter. There is no
 // index: a call scans the records in order, stops after a bounded amount of work, and says where
 // the next call should resume. A series of such calls skips no record and repeats none. It blocks,
-// so do not call it on an event loop.
+// so do not call it on an event loop. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +23,7 @@ struct SearchLimits {
 
 struct FoundRecords {
     std::vector<meta::FeedEntry> entries;
-    // The first record that was not looked at. nullopt: there is none.
+    // The sequence number of the first record that was not examined; nullopt if there is none.
     std::optional<std::uint64_t> stopped_at;
     // The search has stopped there because that record is damaged.
     bool is_unreadable = false;

@@ -1,7 +1,7 @@
 // Encrypts ("seals") and decrypts the secrets of a target of the change feed, that is, of a webhook
 // or the audit export. These are its URL, token, secret access key or signing key. The metadata
-// holds them only encrypted with the cluster's secret, and bound to the target's name. It can be
-// called on any thread.
+// holds them only encrypted with the cluster secret (the key that all members share), and bound to
+// the target's name. It can be called on any thread.
 #pragma once
 
 #include "base/result.h"
@@ -11,7 +11,7 @@
 
 namespace hamster::feed {
 
-// `target` has its name already.
+// Encrypts `secrets` into `target`, whose name must be set already.
 void seal_secrets(const crypto::SecretRing& ring, crypto::KeySource* nonces,
                   const proto::TargetSecrets& secrets, proto::FeedTarget* target);
 Result<proto::TargetSecrets> open_secrets(const crypto::SecretRing& ring,

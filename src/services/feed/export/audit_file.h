@@ -24,9 +24,11 @@ inline constexpr std::string_view kAuditFileEnding = ".jsonl";
 struct FileHead {
     std::string cluster = {};  // its id in hex
     std::string node = {};     // with `run`, identifies a node's own stream; empty for the feed
+    // A run is one hash chain of a node's stream. Each start of the node begins a new one.
     std::string run = {};
     std::uint64_t first = 0;  // sequence number of the first record
     std::uint64_t last = 0;   // of the last record, inclusive
+    // The value of the hash chain before the first record.
     std::string chain_before = {};
     // A gap: so many records from this sequence number on were trimmed from the feed before they
     // were exported; 0: none.
@@ -63,12 +65,12 @@ struct SignedFile {
     std::string name = {};  // below the prefix of the export
     std::string bytes = {};
     std::uint64_t last = 0;
-    std::string chain = {};  // of that record
+    std::string chain = {};  // the value of the hash chain at the record `last`
 };
 
 class FileBuilder {
   public:
-    // It sets `first`, `last` and `public_key` itself.
+    // The builder sets `first`, `last` and `public_key` of the head itself.
     explicit FileBuilder(FileHead head);
 
     // The record must be normalized (meta::normalize_record()), and have the next sequence number.
@@ -76,7 +78,7 @@ class FileBuilder {
     [[nodiscard]] bool is_full() const { return lines_.size() >= kFullAuditFileBytes; }
     [[nodiscard]] std::uint64_t last() const { return head_.last; }
     [[nodiscard]] const std::string& chain() const { return chain_; }
-    // With one record at least.
+    // Call it only after at least one add().
     [[nodiscard]] SignedFile sign(const crypto::SigningKey& key) const;
 
   private:

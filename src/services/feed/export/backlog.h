@@ -1,7 +1,8 @@
 // Computes which records of the change feed the audit export has still to write. Each file that the
 // export writes into a Hamster bucket is itself a change, and gets a record. If such "own" records
 // triggered a file, the export would never become idle. So they wait for the next other record, and
-// are exported with it. It can be called on any thread.
+// are exported with it. It can be called on any thread. A `View` is a read snapshot of the
+// metadata.
 #pragma once
 
 #include <cstdint>

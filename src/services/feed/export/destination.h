@@ -1,6 +1,7 @@
 // The bucket to which the audit export writes its files, in this cluster or in another S3 store.
 // Before each file it checks that Object Lock will protect it, so no file is written that somebody
-// could delete at once. No file is overwritten. Use it on the control loop.
+// could delete at once. No file is overwritten. Use it on the control loop (the node's one event
+// loop for Raft and background work).
 #pragma once
 
 #include <chrono>
@@ -26,7 +27,7 @@ inline constexpr runtime::Micros kLastFileTimeout = std::chrono::seconds(5);
 
 class Destination {
   public:
-    // `store`: nullopt for this cluster.
+    // `seed` is that of the key that signs the files. `store` is nullopt for this cluster.
     Destination(const Context* context, proto::FeedTarget target, const crypto::Key256& seed,
                 std::optional<s3client::Store> store);
 
@@ -60,9 +61,9 @@ class Destinations {
   public:
     explicit Destinations(const Context* context) : context_(context) {}
 
-    // kUnavailable after abort().
+    // Fails with kUnavailable after abort().
     Result<std::shared_ptr<Destination>> open(const proto::FeedTarget& target);
-    // For a target whose secrets are not sealed yet.
+    // Like the above, for a target whose secrets are not yet encrypted into it.
     Result<std::shared_ptr<Destination>> open(const proto::FeedTarget& target,
                                               const proto::TargetSecrets& secrets);
     void abort();

@@ -4,7 +4,7 @@
 //
 // The export's cursor in the metadata advances only after the bucket has the file. So after a crash
 // or a change of leader records may be written twice, but none is skipped unless a file declares
-// the gap. Use it on the control loop.
+// the gap. Use it on the control loop (the node's one event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -43,7 +43,7 @@ class Exporter {
     runtime::Task<Result<void>> write_final_files(proto::FeedTarget target,
                                                   proto::FeedCursor cursor);
 
-    // Why this node cannot write its own stream; empty: it can.
+    // Returns why this node cannot write its own stream; empty if it can.
     [[nodiscard]] const std::string& stream_error() const { return stream_.error(); }
 
   private:
@@ -55,7 +55,7 @@ class Exporter {
     jobs::Step write_if_due(jobs::Job* job);
     jobs::Step write_round(jobs::Job* job, proto::FeedTarget target, proto::FeedCursor cursor,
                            std::uint64_t records);
-    // Until the cursor has passed what the feed has now.
+    // Writes files until the cursor has passed what the feed has now.
     runtime::Task<Result<void>> write_feed(proto::FeedTarget target, proto::FeedCursor cursor,
                                            runtime::Time deadline, GoesOn goes_on);
     runtime::Task<Result<void>> move_cursor(std::uint64_t begun, std::uint64_t done_to,
@@ -67,10 +67,11 @@ class Exporter {
     ExportCounters counters_;
     StreamExport stream_;
     std::vector<std::shared_ptr<jobs::Job>> jobs_;
-    // Each change of the target seals its secrets anew.
+    // The target's encrypted secrets, as last passed to follow() and as last tried. They identify
+    // its settings, because each change of the target encrypts them anew.
     std::string followed_secrets_;
     std::string tried_secrets_;
-    runtime::Time next_round_at_;  // unless very much waits
+    runtime::Time next_round_at_;  // ignored while the backlog is urgent (backlog.h)
     runtime::Stop flushed_;
     bool is_finished_ = false;
 };

@@ -15,23 +15,29 @@
 
 namespace hamster::feed {
 
+// Something that is wrong with the exported files, or that an auditor must know about them.
 struct Finding {
     enum class Kind : std::uint8_t {
-        // Of one file.
+        // Found in one file. The first four say what happened to a record.
         kChanged,
         kRemoved,
         kReordered,
         kInserted,
         kBadHead,
         kBadSignature,
+        // The file names a public key that is not trusted.
         kOtherKey,
+        // An editor, or a transfer as text, has changed the file.
         kResaved,
         kNewerFormat,
         kUnreadable,
         // Found by comparing files.
+        // No valid file has some records.
         kMissing,
+        // Two signed files have different hash chains up to the same record.
         kConflict,
-        // Not tampering: a signed file itself declares these.
+        // Not tampering: a signed file itself declares that records were trimmed before their
+        // export, or discarded by a recovery (FileHead).
         kGap,
         kRecovery,
     };
@@ -43,13 +49,13 @@ struct Finding {
 
     [[nodiscard]] bool is_declared() const { return kind >= Kind::kGap; }
 };
-// For JSON. A released name never changes.
+// Returns the name for JSON. A released name never changes.
 std::string_view name_of(Finding::Kind kind);
 
 // A file that has passed the check.
 struct VerifiedFile {
     FileHead head = {};
-    std::vector<std::string> chains = {};  // of each record
+    std::vector<std::string> chains = {};  // the value of the hash chain at each record
     std::uint64_t first_ms = 0;
     std::uint64_t last_ms = 0;
 };

@@ -1,7 +1,8 @@
 // Builds the next signed file of the audit export, from the cluster's change feed or from a node's
 // own stream of records (node_stream.h). Within a file, sequence numbers are consecutive. A gap or
 // a recovery between two files of the feed is declared in the header of the later one. It reads
-// many rows and computes hashes, so run it on the thread pool.
+// many rows and computes hashes, so run it on the thread pool. A `View` is a read snapshot of the
+// metadata.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +23,9 @@ Result<std::optional<SignedFile>> next_feed_file(const meta::View& view,
                                                  std::uint64_t done_to,
                                                  const crypto::SigningKey& key);
 
-// One run of a node's stream, with its own hash chain that starts at sequence number 1. A record
-// keeps its number from add() on, so a retried file never contradicts an earlier attempt.
+// One run of a node's stream: its records since the node started or the destination changed. A run
+// has its own hash chain that starts at sequence number 1. A record keeps its number from add() on,
+// so a retried file never contradicts an earlier attempt.
 class StreamRun {
   public:
     StreamRun(const base::ClusterId& cluster, std::string node, std::string run);

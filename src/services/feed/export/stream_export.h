@@ -1,7 +1,8 @@
 // Exports this node's own audit records (refused requests, sign-ins and reads; feed/node_stream.h)
 // to the destination of the audit export. These records exist only in memory, so each start of the
 // node, and each new destination, begins a new "run" with its own hash chain. New records are taken
-// only when the earlier ones are written, which bounds memory. Use it on the control loop.
+// only when the earlier ones are written, which bounds memory. Use it on the control loop (the
+// node's one event loop for Raft and background work).
 #pragma once
 
 #include <memory>
@@ -21,7 +22,7 @@ class StreamExport {
     // Writes all that waits, now.
     runtime::Task<void> flush();
     [[nodiscard]] bool has_records() const;
-    // Why the last file was not written; empty: it was.
+    // Returns why the last file was not written; empty if it was.
     [[nodiscard]] const std::string& error() const { return error_; }
 
   private:
@@ -33,7 +34,7 @@ class StreamExport {
     // Makes `run_` fit the export as this node knows it.
     runtime::Task<Result<void>> follow_target();
     jobs::Step write_if_due(jobs::Job* job);
-    // What was taken, or else what the stream holds.
+    // Writes the records that were taken earlier, or else those that the stream holds.
     runtime::Task<Result<void>> write_batch(runtime::Micros patience, jobs::Job* job = nullptr);
     runtime::Task<Result<void>> write_all();
     [[nodiscard]] std::string new_run_name() const;
@@ -43,7 +44,7 @@ class StreamExport {
     ExportCounters counters_;
     runtime::Time next_file_at_;  // unless a whole file waits
     std::string error_;
-    runtime::Semaphore turn_{1};  // to use `run_`
+    runtime::Semaphore turn_{1};  // the lock of `run_`
     std::unique_ptr<Run> run_;    // null: the export is off
 };
 

@@ -1,7 +1,9 @@
-// Keeps audit records while the egress gate (jobs::EgressGate) is closed, so that the audit export
-// cannot reach another store. The change feed keeps its records anyway. But those of the node's own
-// stream (node_stream.h) are only in memory, so at shutdown they are saved to the file
-// `audit.unsent` (docs/formats/data-directory.md), and exported later. Use it on the control loop.
+// Keeps audit records while the egress gate is closed, so that the audit export cannot reach
+// another store. That gate (jobs::EgressGate) keeps a copy of a store from sending anything to
+// other systems. The change feed keeps its records anyway. But those of the node's own stream
+// (node_stream.h) are only in memory, so at shutdown they are saved to the file `audit.unsent`
+// (docs/formats/data-directory.md), and exported later. Use it on the control loop (the node's one
+// event loop for Raft and background work). A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <vector>
@@ -12,12 +14,13 @@ namespace hamster::feed {
 
 // Whether the export is on, and goes to a bucket outside this cluster.
 Result<bool> exports_elsewhere(const meta::View& view);
+// Whether the export goes to such a bucket and the egress gate is closed.
 bool is_export_held_back(const Context& context);
 
 // Appends the records to those that the file already has.
 runtime::Task<Result<void>> keep_unsent(runtime::Disk* disk,
                                         std::vector<proto::FeedRecord> records);
-// None if the file is missing. If it is damaged, the log says so.
+// Returns no records if the file is missing. If it is damaged, the log says so.
 runtime::Task<std::vector<proto::FeedRecord>> read_unsent(runtime::Disk* disk);
 runtime::Task<Result<void>> forget_unsent(runtime::Disk* disk);
 

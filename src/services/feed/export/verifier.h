@@ -16,7 +16,8 @@
 
 namespace hamster::feed {
 
-// What sound files hold of the feed, or of one run of a node.
+// What sound files hold of the change feed, or of one run of a node (its own records since a
+// start).
 struct SeenStream {
     std::string cluster = {};
     std::string node = {};  // as in FileHead
@@ -28,23 +29,24 @@ struct SeenStream {
     bool has_beginning = false;  // no record came before `first`
     std::uint64_t last = 0;
     std::uint64_t last_ms = 0;
-    std::string chain = {};  // of `last`
+    std::string chain = {};  // the value of the hash chain at `last`
 };
 
 struct Verdict {
     std::uint64_t files = 0;
     std::vector<Finding> findings = {};
     std::vector<SeenStream> streams = {};
-    std::set<std::string> keys = {};  // that have signed the sound files
+    std::set<std::string> keys = {};  // the public keys that have signed the sound files
 
-    // A file is wrong or missing.
+    // Whether a file is wrong or missing.
     [[nodiscard]] bool has_faults() const;
+    // Whether a file declares that records were trimmed from the feed before their export.
     [[nodiscard]] bool has_gaps() const;
 };
 
 class Verifier {
   public:
-    // As for check_file().
+    // `keys` are the trusted public keys. If there are none, the key that a file names is trusted.
     explicit Verifier(std::vector<std::string> keys) : keys_(std::move(keys)) {}
 
     // Call this first for every file, with its first kMaxAuditHeadBytes.
@@ -61,6 +63,7 @@ class Verifier {
         std::uint64_t first_ms = 0;
         std::uint64_t last_ms = 0;
     };
+    // The value of the hash chain at one sequence number, according to the files.
     struct Claim {
         std::string chain;     // empty: no sound file has told it yet
         std::size_t file = 0;  // the first that did
@@ -89,7 +92,7 @@ class Verifier {
     std::vector<std::string> keys_;
     std::map<std::tuple<std::string, std::string, std::string>, Stream> streams_;
     Verdict verdict_;
-    bool has_headless_file_ = false;  // nothing tells which records it had
+    bool has_headless_file_ = false;  // a file's header is unreadable, so its records are unknown
 };
 
 }  // namespace hamster::feed

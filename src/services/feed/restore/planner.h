@@ -4,7 +4,8 @@
 // an event loop.
 //
 // If the change feed shows that a key's version of that time was permanently deleted, the key stays
-// as it is: it gets neither an older version nor a delete marker.
+// as it is: it gets neither an older version nor a delete marker. A `View` is a read snapshot of
+// the metadata.
 #pragma once
 
 #include <cstddef>
@@ -20,9 +21,9 @@
 
 namespace hamster::feed {
 
-// Of one page.
+// The limits of one page.
 struct RestoreLimits {
-    std::size_t keys = Options().restore_step_keys;  // that are not unchanged
+    std::size_t keys = Options().restore_step_keys;  // unchanged keys do not count
     std::size_t parts = 1000;      // of the versions that come back; one version may go beyond it
     std::size_t cost = 20'000;     // about the rows that are read
     std::size_t records = 50'000;  // of the feed
@@ -33,8 +34,8 @@ struct RestoreLimits {
 struct PlannedKey {
     std::string key = {};
     proto::Restore::Outcome outcome = proto::Restore::LOST;
-    std::string newest = {};                  // its place_of()
-    std::optional<proto::Version> then = {};  // without its parts
+    std::string newest = {};  // the sort position (meta::place_of()) of the key's newest version
+    std::optional<proto::Version> then = {};  // its version at that time, without parts
     std::optional<Removal> removal = {};
 };
 
@@ -44,7 +45,7 @@ struct RestorePage {
     // The last key of the page. If it still equals `after`, the feed is still being read.
     std::string done_to = {};
     bool is_last = false;
-    std::uint64_t unknown_before_ms = 0;  // as in Removals
+    std::uint64_t unknown_before_ms = 0;  // the feed does not show deletions before this time
 };
 
 class RestorePlanner {
@@ -59,7 +60,8 @@ class RestorePlanner {
                              const std::string& began);
 
   private:
-    // nullopt: it is as it was. `walk` is null if the key has no version any more.
+    // Returns nullopt if the key is as it was at that time. `walk` is null if the key has no
+    // version any more.
     Result<std::optional<PlannedKey>> judge(const meta::View& view, meta::PointInTimeWalk* walk,
                                             const std::string& key, const Removal* removal);
     Result<RestorePage> plan_keys(const meta::View& view, const std::string& after,
@@ -68,13 +70,13 @@ class RestorePlanner {
     const BucketMoment moment_;
     const RestoreLimits limits_;
     Removals removals_;
-    std::optional<std::string> used_up_at_;  // `removals_` knows of no key behind this one
+    std::optional<std::string> used_up_at_;  // `removals_` knows of no key after this one
     std::size_t cost_ = 0;                   // of this page, besides that of the walk
     bool has_lost_blobs_ = false;
 };
 
 BucketMoment moment_of(const proto::Restore& restore);
-// The command that carries out a page which was planned for `restore` as it is.
+// Returns the command that carries out a page which was planned for `restore` as it is.
 proto::Command step_of(const proto::Restore& restore, const RestorePage& page);
 
 }  // namespace hamster::feed

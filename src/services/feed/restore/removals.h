@@ -3,7 +3,7 @@
 // of them. It blocks: use it from one thread at a time, and not on an event loop.
 //
 // Memory is bounded: if there are too many, it keeps those of the first keys, and the feed is read
-// again for the next ones.
+// again for the next ones. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -25,15 +25,17 @@ struct BucketMoment {
     bool operator==(const BucketMoment&) const = default;
 };
 
+// A version that was permanently deleted.
 struct Removal {
     base::VersionId id = {};  // zeros: the null version
     std::uint64_t made_ms = 0;
-    bool is_marker = false;  // for certain
+    bool is_marker = false;  // true only if it is known to have been a delete marker
     std::optional<std::uint64_t> size = {};
     std::uint64_t removed_ms = 0;
     std::string user = {};
+    // The lifecycle rule that deleted it, if one did.
     std::optional<std::string> rule = {};
-    std::string origin_version = {};  // as in FeedRecord
+    std::string origin_version = {};  // its id in the store from which it was copied, if any
     std::string etag = {};
 };
 
@@ -55,7 +57,7 @@ class Removals {
     // The feed does not show what was deleted before this time. 0 if it is complete back to the
     // restore's time.
     [[nodiscard]] std::uint64_t unknown_before_ms() const { return unknown_before_ms_; }
-    // Of the view that was read last.
+    // Returns the date map of the view that was read last.
     [[nodiscard]] const meta::DateMap& dates() const { return times_.dates; }
 
   private:
@@ -71,7 +73,7 @@ class Removals {
     std::optional<std::string> before_;
     std::map<std::string, Removal> by_key_;
     std::size_t bytes_ = 0;
-    std::uint64_t next_ = 0;  // of the feed; 0: it has not begun
+    std::uint64_t next_ = 0;  // the next sequence number to read in the feed; 0: it has not begun
     std::uint64_t unknown_before_ms_ = 0;
 };
 

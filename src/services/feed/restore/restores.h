@@ -1,7 +1,8 @@
 // Runs point-in-time restores, which bring the keys of a bucket back to a past moment by adding
 // versions and delete markers. The leader carries out the running restores, and any node can
 // compute a preview. Progress is stored in the metadata, so a new leader continues where the old
-// one stopped; what this class holds is only a cache. Use it on the control loop.
+// one stopped; what this class holds is only a cache. Use it on the control loop (the node's one
+// event loop for Raft and background work).
 #pragma once
 
 #include <cstddef>
@@ -22,9 +23,11 @@ class Restores {
     explicit Restores(const Context* context);
 
     void start();
-    // On each node, now and then: drops previews that were given up, and sets the gauge.
+    // Drops abandoned previews, and sets the gauge of running restores. Each node calls it
+    // periodically.
     void tidy();
-    // One page of what a restore would do, by the metadata as this node has it.
+    // Returns one page of what a restore would do to the keys after `after`, by the metadata as
+    // this node has it.
     runtime::Task<Result<RestorePage>> preview(BucketMoment moment, std::string after);
 
   private:

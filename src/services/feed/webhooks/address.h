@@ -16,10 +16,10 @@ struct WebhookAddress {
     http::Url url = {};
     std::string login = {};  // NAME:PASSWORD of its user part; empty: it has none
 };
-// Fails with kInvalid.
+// Fails with kInvalid if `text` is no valid URL for a webhook.
 Result<WebhookAddress> parse_webhook_url(std::string_view text);
 
-// https://example.com/... if it has a path or a query.
+// Returns the origin, as in "https://example.com/...". The dots stand for a path or a query.
 std::string shown_url(const http::Url& url);
 
 // Fails with kInvalid for a link-local address, and for the other addresses of cloud metadata

@@ -20,7 +20,7 @@ Result<std::string> authorization_of(std::string_view token);
 Result<std::string> signing_key_in(std::string_view secret);
 std::string new_signing_secret(crypto::KeySource* keys);
 
-// The value of webhook-signature.
+// Returns the value of the header webhook-signature.
 std::string webhook_signature(std::string_view key, std::string_view id, std::uint64_t unix_seconds,
                               std::string_view body);
 

@@ -16,6 +16,7 @@ class RequestPace {
     RequestPace(std::size_t most_at_once, jobs::Backoff backoff)
         : most_at_once_(most_at_once), backoff_(backoff) {}
 
+    // Whether another request may begin.
     [[nodiscard]] bool has_room(runtime::Time now) const {
         return under_way_ < width_ && now >= retry_at_;
     }
@@ -26,16 +27,18 @@ class RequestPace {
     void fail(std::uint64_t round, runtime::Time now, runtime::Random* random);
 
     void end_back_off();
+    // Falls back to one request at a time, without a backoff.
     void narrow() { width_ = 1; }
     [[nodiscard]] std::uint32_t failures() const { return failures_; }
 
   private:
     std::size_t most_at_once_;
     jobs::Backoff backoff_;
+    // The number of requests that may be under way at once.
     std::size_t width_ = 1;
     std::size_t under_way_ = 0;
     std::uint64_t round_ = 0;
-    std::uint32_t failures_ = 0;  // rounds in a row
+    std::uint32_t failures_ = 0;  // rounds that have failed in a row
     runtime::Time retry_at_;
 };
 

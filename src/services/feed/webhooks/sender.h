@@ -1,7 +1,7 @@
 // Delivers the bucket events of one webhook, at least once. An instance lives while this node leads
 // and the webhook's settings stay the same. It reads events from the metadata, sends them, and
 // advances the webhook's stored cursor, each in tasks that hold a reference to it. Use it on the
-// control loop.
+// control loop (the node's one event loop for Raft and background work).
 //
 // Invariant: the cursor advances only past delivered events. All other state is in memory, so the
 // next sender starts at the cursor, and may repeat what this one has sent.
@@ -37,6 +37,7 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     // Notes that the webhook already existed when this node became the leader.
     void take_over() { takes_over_ = true; }
 
+    // Whether the webhook still has the settings and the cursor for which this sender was made.
     [[nodiscard]] bool serves(const proto::FeedTarget& target,
                               const proto::FeedCursor& cursor) const;
     // Passes in the current cursor from the metadata. `first` is FeedHead.first, the oldest record
@@ -73,12 +74,14 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     Counters counters_;
     proto::FeedTarget target_;
     proto::FeedCursor cursor_;  // as last seen
+    // The number of events that the cursor had passed when the queue was last empty.
     std::uint64_t passed_when_idle_;
     bool takes_over_ = false;
     bool is_closed_ = false;
 
     EventWindow window_;
-    std::uint64_t over_to_ = 0;  // up to here all is behind the cursor, or has left the feed
+    // all records up to this one are before the cursor, or have left the feed
+    std::uint64_t over_to_ = 0;
     std::uint64_t read_to_ = 0;
     std::uint64_t read_number_ = 0;  // Delivery.number at `read_to_`
     std::uint64_t last_taken_ = 0;
@@ -91,9 +94,11 @@ class WebhookSender : public std::enable_shared_from_this<WebhookSender> {
     runtime::Time idle_at_;
     RequestPace first_tries_;
     RequestPace repeats_;
-    bool tries_another_ = false;   // the oldest event has just failed
+    // the oldest event has just failed, so the next retry is for another
+    bool tries_another_ = false;
     std::string inherited_error_;  // the cursor's, until this sender knows better
 
+    // Whether a commit of the cursor is under way, and when the next may begin.
     bool is_moving_ = false;
     runtime::Time move_at_;
 };

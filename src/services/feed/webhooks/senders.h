@@ -1,6 +1,7 @@
 // Keeps one background job for each configured webhook while this node is the Raft leader. Each job
 // runs a WebhookSender (sender.h), which delivers that webhook's events. So a slow webhook delays
-// neither another webhook nor any write. Use it on the control loop.
+// neither another webhook nor any write. Use it on the control loop (the node's one event loop for
+// Raft and background work).
 #pragma once
 
 #include <map>
@@ -26,7 +27,7 @@ class WebhookSenders {
     base::Counter* arrived_;
     base::Counter* failed_;
     std::map<std::string, std::shared_ptr<jobs::Job>> jobs_;
-    bool has_looked_ = false;  // as this leader
+    bool has_looked_ = false;  // it has read the list of webhooks since this node became the leader
 };
 
 }  // namespace hamster::feed

@@ -1,7 +1,8 @@
 // The HTTP client for one webhook: it authenticates and POSTs bucket events to the webhook's URL,
 // over keep-alive connections. An event counts as delivered exactly if the response has a 2xx
 // status, whatever happens to its body. Redirects are not followed, and retrying failed events is
-// up to the caller (sender.h). Use it on the control loop.
+// up to the caller (sender.h). Use it on the control loop (the node's one event loop for Raft and
+// background work).
 #pragma once
 
 #include <chrono>
@@ -25,16 +26,17 @@ struct PostOutcome {
 
 class WebhookClient {
   public:
-    // `context` must outlive it. `begun` is that of the target's cursor, and goes into the events'
-    // ids. Fails if the webhook's secrets cannot be used, or the egress gate is closed.
+    // `context` must outlive it. `begun` is the feed's sequence number at which the target's cursor
+    // was created, and goes into the events' ids. Fails if the webhook's secrets cannot be used, or
+    // this store may not send to other systems (jobs::EgressGate).
     static Result<std::unique_ptr<WebhookClient>> open(const Context* context,
                                                        const proto::FeedTarget& target,
                                                        std::uint64_t begun);
 
-    // Calls may overlap, and it outlives them.
+    // Calls may overlap. The client must outlive them.
     runtime::Task<PostOutcome> post(std::uint64_t sequence, std::string body);
     runtime::Task<PostOutcome> post_test();
-    // As http::Client's.
+    // Aborts the requests, like http::Client::abort().
     void abort() { client_.abort(); }
 
   private:
@@ -51,7 +53,7 @@ class WebhookClient {
     std::string id_start_;
     std::string authorization_;
     std::string signing_key_;
-    std::vector<std::string> secrets_;  // that an answer may repeat
+    std::vector<std::string> secrets_;  // to be hidden if a response repeats them
     bool keeps_connections_ = true;
 };
 

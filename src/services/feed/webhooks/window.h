@@ -33,29 +33,29 @@ class EventWindow {
     void add(WebhookEvent event);
     // Each take function hands out an event that may be sent, or null. The pointer is valid until
     // note_arrived() or note_failed().
-    const WebhookEvent* take_untried();  // the oldest of these
-    // Of those that are due: the one that has failed least often, since it has the best chance.
+    const WebhookEvent* take_untried();  // the oldest event that has not been tried
+    // Takes the due event that has failed least often, since it has the best chance.
     const WebhookEvent* take_failed(runtime::Time now);
-    // The one for which done_to() waits, if it has failed and is due.
+    // Takes the event for which done_to() waits, if it has failed and is due.
     const WebhookEvent* take_oldest(runtime::Time now);
-    // These hand it back. One that has failed is not given out before `due`.
+    // These two return a taken event. One that has failed is not handed out again before `due`.
     void note_arrived(std::uint64_t sequence);
     void note_failed(std::uint64_t sequence, std::string error, runtime::Time due);
     // Makes all failed events due at once, and clears their errors.
     void clear_failures();
-    // Those up to this sequence are done, except the ones that are taken.
+    // Marks the events up to this sequence number as done, except those that are taken.
     void give_up_to(std::uint64_t sequence);
 
     // All events up to this one are done; 0: none is.
     [[nodiscard]] std::uint64_t done_to() const;
-    // Of those that are not done.
+    // Returns the number of events that are not done.
     [[nodiscard]] std::size_t size() const { return slots_.size(); }
     [[nodiscard]] std::size_t bytes() const { return bytes_; }  // of memory, roughly
     [[nodiscard]] std::size_t untried() const { return untried_.size(); }
     [[nodiscard]] std::size_t taken() const { return taken_; }
     [[nodiscard]] bool is_oldest(std::uint64_t sequence) const;
     [[nodiscard]] std::uint64_t failures(std::uint64_t sequence) const;
-    // Of the oldest one that has failed; empty: none has.
+    // Returns the error of the oldest event that has failed; empty if none has.
     [[nodiscard]] std::string_view error() const;
 
   private:
