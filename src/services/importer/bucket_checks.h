@@ -1,7 +1,8 @@
-// The safety checks of an import about whole buckets, most of them made by its survey before
-// anything is copied. They detect that an import would replace another store's objects, bring back
-// this cluster's own replicas, exceed a quota or miss keys, and that a bucket is gone at the
-// source. They only read a view of the metadata.
+// The safety checks of an import about whole buckets, most of them made by its survey (the first
+// stage) before anything is copied. They detect that an import would replace another store's
+// objects, bring back this cluster's own replicas, exceed a quota or miss keys, and that a bucket
+// is gone at the source (the other S3 store). They only read the metadata. A `View` is a read
+// snapshot of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -31,11 +32,11 @@ Result<bool> has_own_copy(const meta::View& view, const base::BucketId& bucket,
 Result<std::optional<std::string>> beyond_quota(const meta::View& view,
                                                 const proto::ImportBucket& bucket,
                                                 meta::UsageAmount* growth);
-// The buckets here that an import from this address has filled, and that are not among the `names`
-// there, which are sorted. Not for a loop.
+// Returns the local buckets that an import from this address has filled, and that are not among the
+// source's `names`, which are sorted. Do not call it on an event loop.
 Result<std::set<std::string>> gone_at_source(const meta::View& view, const std::string& url,
                                              const std::vector<std::string>& names);
-// Why the listing of the source may lack keys. nullopt: no reason is known.
+// Returns why the listing of the source may lack keys; nullopt if no reason is known.
 std::optional<std::string> doubt_of_listing(const std::string& source_kind,
                                             const proto::ImportBucket& bucket,
                                             std::size_t page_size);

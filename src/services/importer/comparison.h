@@ -14,9 +14,12 @@
 
 namespace hamster::importer {
 
+// A version on either side. The fields after `listed` describe only a version here.
 struct ComparedVersion {
     s3client::ListedVersion listed = {};
+    // It was made in this cluster, and neither imported nor replicated.
     bool is_written_here = false;
+    // It is a delete marker that a lifecycle rule has created.
     bool is_of_lifecycle = false;
     // a lifecycle delete marker that the source's rules would not create
     bool expires_only_here = false;
@@ -36,6 +39,8 @@ struct ComparisonOptions {
     // the operator accepts that versions deleted at the source stay here
     bool keeps_deleted = false;
     bool is_copy = false;  // the source holds a replica of the local bucket
+    // With `-fetch-back`: versions are fetched back from a replica, and delete markers that only
+    // the source has do not count as missing.
     bool fetches_back = false;
 };
 

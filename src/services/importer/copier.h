@@ -1,7 +1,7 @@
 // The copy stage of an import, for one bucket. It copies each key's versions from the source (the
 // other S3 store) into this cluster ("here") in their original order, and skips those that are here
 // already. It also decides what a failure means: retry with backoff, or report that one version as
-// left out. Use it on the event loop of the Context; calls may overlap.
+// left out. Use it on the event loop of the transfer::Context; calls may overlap.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace hamster::importer {
 
 class VersionCopier {
   public:
-    // `run` outlives it.
+    // `run`, the shared state of the import, outlives it. `id` is that of the bucket here.
     VersionCopier(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
                   const std::string& source_kind);
     VersionCopier(const VersionCopier&) = delete;
@@ -26,10 +26,13 @@ class VersionCopier {
 
     // Makes it read the ACL of each version, until it finds one that grants something.
     void read_acls() { place_.reads_acls = true; }
-    // Ignore `tally` if the run is over when this returns.
+    // Copies the versions of `chunk`, and adds their counts and report entries to `tally`. Ignore
+    // `tally` if the run is over when this returns.
     runtime::Task<void> copy(const KeyChunk* chunk, ImportTally* tally);
 
   private:
+    // The outcome for one version. kOverwritten means that the source has overwritten this null
+    // version since it was listed.
     enum class Fate : std::uint8_t { kHere, kNotHere, kOverwritten };
 
     // The indexes of those that are here already, ascending.

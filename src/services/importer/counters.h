@@ -20,14 +20,14 @@ struct ImportCounter {
     std::string_view name;        // in the schema and in JSON
     const char* description;      // for the OpenAPI document
     std::string_view label = {};  // of its line in the report; empty if it is part of a main figure
-    // It counts the findings of this kind that are about a version.
+    // The counter counts the findings (report entries) of this kind that are about a version.
     std::optional<proto::Finding::Kind> finding = {};
     Weight weight = Weight::kPlain;
 
     [[nodiscard]] std::uint64_t in(const proto::ImportCounts& counts) const;
     void add(std::uint64_t more, proto::ImportCounts* counts) const;
 };
-// In the order of the schema.
+// Returns the table, in the order of the protobuf fields.
 std::span<const ImportCounter> import_counters();
 
 void add_counts(const proto::ImportCounts& more, proto::ImportCounts* sum);

@@ -10,16 +10,22 @@
 namespace hamster::importer::difference {
 
 inline constexpr std::string_view kAcls = "acls";
+// Objects and buckets that the source has deleted stay here.
 inline constexpr std::string_view kDeleted = "deleted";
 inline constexpr std::string_view kEncryption = "encryption";
+// A body does not match its ETag.
 inline constexpr std::string_view kEtags = "etags";
+// An imported lifecycle rule has hidden an object that the source still serves.
 inline constexpr std::string_view kExpired = "expired";
 inline constexpr std::string_view kLocks = "locks";
 inline constexpr std::string_view kMetadata = "metadata";
 inline constexpr std::string_view kPolicy = "policy";
 inline constexpr std::string_view kTags = "tags";
+// The source's listing may have skipped keys.
 inline constexpr std::string_view kUnlisted = "unlisted";
+// CORS rules or a website are not kept.
 inline constexpr std::string_view kWeb = "web";
+// A client has written or hidden the current object here.
 inline constexpr std::string_view kWrittenHere = "written-here";
 
 inline constexpr std::array kAll = {kAcls,    kDeleted,  kEncryption, kEtags,

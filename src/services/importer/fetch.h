@@ -1,8 +1,9 @@
 // Downloads one object version from the source of an import (the other S3 store) with its metadata,
-// tags and locks, and stores it in this cluster through s3::ops::ForeignVersionWriter. A multipart
-// object is fetched part by part, in parallel. Each attempt() ends at its first failure; the caller
-// decides whether to retry, and the next attempt keeps the parts that have arrived. Use it on the
-// event loop of the Context.
+// tags and locks, and stores it in this cluster through s3::ops::ForeignVersionWriter. A "foreign"
+// version is one that keeps the id, date and ETag that another store gave it. A multipart object is
+// fetched part by part, in parallel. Each attempt() ends at its first failure; the caller decides
+// whether to retry, and the next attempt keeps the parts that have arrived. Use it on the event
+// loop of the transfer::Context.
 #pragma once
 
 #include <cstdint>
@@ -39,12 +40,14 @@ struct FetchContext {
     // Whether each GET and HEAD response has the count of tags. AWS and Hamster omit it for a key
     // that may not read tags.
     bool always_counts_tags = false;
-    bool shows_counted_tags = false;  // so if it shows none, they have just been removed
+    // the source returns all tags that it counts, so missing ones have just been removed
+    bool shows_counted_tags = false;
     bool has_lock = false;
     bool is_copy = false;  // the source holds a replica of the local bucket
     bool reads_acls = false;
-    std::uint64_t mark = 0;  // for Origin.source
-    // Encrypted objects whose ETag was their MD5, and the others. That depends on the store.
+    std::uint64_t mark = 0;  // the hash of the source's URL (provenance.h), for Origin.source
+    // The numbers of encrypted ("sealed") objects whose ETag was their MD5, and of the others. That
+    // depends on the store.
     std::uint64_t sealed_with_md5 = 0;
     std::uint64_t sealed_without_md5 = 0;
 };
@@ -69,8 +72,10 @@ class VersionFetch {
     // Tells the operator which tags or lock could not be copied, and why. Empty if there are none.
     [[nodiscard]] const std::string& left_out() const { return left_out_; }
     [[nodiscard]] bool is_locked() const;
+    // Whether the attempt has stored a part that the next one can keep.
     [[nodiscard]] bool has_got_further() const { return has_got_further_; }
-    // A small request like one that has succeeded, if any has.
+    // Returns a small request like one that has succeeded, if any has, with which to probe the
+    // source.
     [[nodiscard]] std::optional<s3client::Call> proven_call() const;
 
   private:
@@ -110,7 +115,7 @@ class VersionFetch {
     // These in fetch_parts.cc.
     runtime::Task<Fetched<s3::ops::ForeignWriteResult>> fetch_in_parts();
     runtime::Task<Fetched<bool>> source_gives_parts();
-    // Takes the slots that no key uses.
+    // Fetches the pieces in parallel, within the part of ImportRun::width() that no key uses.
     runtime::Task<void> fetch_pieces(PartWork* work);
     runtime::Task<void> help_with_pieces(PartWork* work);
     runtime::Task<void> fetch_into(PartWork* work, Piece piece);
@@ -130,7 +135,7 @@ class VersionFetch {
     bool has_got_further_ = false;
     bool has_refused_a_part_ = false;
     bool has_bad_digest_ = false;
-    bool is_unpacked_ = false;  // by the source, on its way
+    bool is_unpacked_ = false;  // the source has decompressed the body in its response
 };
 
 }  // namespace hamster::importer

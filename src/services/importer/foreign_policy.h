@@ -10,6 +10,7 @@
 
 namespace hamster::importer {
 
+// A translated policy. It is "narrowed" in that it allows at most what the original did.
 struct NarrowedPolicy {
     std::string document = {};             // empty: nothing is left. Equal for equal policies
     std::vector<std::string> losses = {};  // for people
@@ -27,7 +28,7 @@ NarrowedPolicy narrow_bucket_policy(std::string_view json, std::string_view buck
 // Returns only the Deny statements of a result of narrow_bucket_policy(); empty if it has none.
 std::string denials_in(std::string_view document);
 
-// Text of another store, fit for a report: short, UTF-8, and on one line.
+// Returns text from another store in a form that suits a report: short, UTF-8, and on one line.
 std::string fit_for_report(std::string_view text);
 
 }  // namespace hamster::importer

@@ -1,7 +1,8 @@
 // Commits the progress of an import to the metadata: its stage, the bucket and last key that are
-// done, the counters, and the findings for the report. Counters and findings are committed together
-// with the last key that they cover, so a run that resumes at that key counts nothing twice. It
-// also estimates the speed and the remaining time. Use it on the event loop of the Context.
+// done, the counters, and the findings (the entries of the report). Counters and findings are
+// committed together with the last key that they cover, so an import that resumes at that key
+// counts nothing twice. It also estimates the speed and the remaining time. Use it on the event
+// loop of the transfer::Context.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +18,13 @@ namespace hamster::importer {
 
 class ImportLedger {
   public:
-    // `run` outlives it.
+    // `run`, the shared state of the import on this node, outlives it.
     explicit ImportLedger(ImportRun* run);
 
     [[nodiscard]] const proto::ImportProgress& progress() const { return progress_; }
-    // The one that was entered last.
+    // Returns the current bucket: the one that was last passed to enter().
     [[nodiscard]] const proto::ImportBucket& bucket() const { return bucket_; }
-    // How far the stage is.
+    // Returns the progress of the current stage.
     [[nodiscard]] jobs::Progress stage_progress() const;
     void set_source(std::string kind, std::uint64_t buckets);
 
@@ -32,14 +33,17 @@ class ImportLedger {
     runtime::Task<void> begin_stage(proto::ImportProgress::Stage stage);
     // Makes `bucket` the current one. If the stored progress is within it, that position is kept.
     runtime::Task<void> enter(proto::ImportBucket bucket, ImportTally tally = {});
+    // The hash chains over the listings at the source and here (extend_hash_chain()).
     struct Digests {
         std::string source = {};
         std::string own = {};
     };
-    // Records that everything up to and including this key is done.
+    // Records that everything up to and including this key is done. `tally` has the counts and
+    // findings since the last call.
     runtime::Task<void> pass(std::string key, ImportTally tally,
                              std::optional<Digests> digests = {});
     runtime::Task<void> leave_out_bucket(std::string why);
+    // Adds a finding about the current bucket. `difference` is its kind in differences.h, if any.
     runtime::Task<void> find_of_bucket(proto::Finding::Kind kind, std::string text,
                                        std::string_view difference = {});
     // Ends the import as done. The findings name their buckets themselves, if they have any.
@@ -51,7 +55,9 @@ class ImportLedger {
     runtime::Task<void> step(proto::Import::State state = proto::Import::RUNNING);
 
   private:
+    // Adds `tally` to the uncommitted progress.
     void book(const std::string& key, ImportTally tally);
+    // Counts each difference in `tally` as accepted by the operator, or as undecided.
     void decide(ImportTally* tally);
     void start_measuring();
     void measure();
@@ -60,7 +66,7 @@ class ImportLedger {
     std::uint64_t steps_;
     proto::ImportProgress progress_;
     proto::ImportBucket bucket_;
-    std::vector<proto::Finding> findings_;  // not yet in a step
+    std::vector<proto::Finding> findings_;  // not yet committed
     std::size_t findings_bytes_ = 0;
     runtime::Semaphore turn_{1};
 

@@ -14,27 +14,28 @@
 
 namespace hamster::importer {
 
-// Returns the version's origin, date and ETag. The neighbours and the checksum are left unset.
+// Returns what the version keeps from the source and no client can set: its origin, date and ETag.
+// The neighbours and the checksum are left unset.
 proto::Foreign foreign_of_listed(const s3client::ListedVersion& version);
 // Tells the operator why the version cannot be stored here; empty if it can.
 std::string obstacle_of(const s3client::ListedVersion& version);
-// The N of an ETag that ends in -N; 0: it was no multipart upload.
+// Returns the N of an ETag that ends in -N; 0 if it was no multipart upload.
 std::uint32_t parts_in_etag(std::string_view etag);
 // Guesses the part size with which a common client splits `size` bytes into so many parts; 0 if
 // none does.
 std::uint64_t likely_part_size(std::uint64_t size, std::uint32_t parts);
-// The 16 bytes that the ETag spells, in front of any -N; empty: it has another form.
+// Returns the 16 bytes that the ETag spells before any -N; empty if it has another form.
 std::string md5_in_etag(std::string_view etag);
 
 // Consecutive versions of one key, newest first.
 struct KeyChunk {
     std::vector<s3client::ListedVersion> versions = {};
-    // The ids of the versions in front of them and behind them, if the key has more.
+    // The ids of the next newer and the next older version, if the key has more.
     std::optional<std::string> newer = {};
     std::optional<std::string> older = {};
 };
-// A second site may have moved a version to the top to make it current. This puts such versions
-// back below those that were created later.
+// A second site (the read-only replica of a cluster) may have moved a version to the top to make it
+// current. This puts such versions back below those that were created later.
 void undo_moves(KeyChunk* chunk);
 // Returns the indexes in the order in which to store the versions, so that each finds a stored
 // neighbour, which decides its position if dates are equal. Those above the newest one that is here

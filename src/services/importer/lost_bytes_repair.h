@@ -1,6 +1,6 @@
 // Repairs an object version whose bytes are lost in this cluster, by downloading them again from
 // the source of an import. The import's comparison stage calls it for each such version. Use it on
-// the event loop of the Context.
+// the event loop of the transfer::Context.
 #pragma once
 
 #include "importer/run.h"

@@ -17,7 +17,7 @@ namespace hamster::importer {
 
 inline constexpr std::size_t kMaxUnpackedIamBytes = 16U << 20U;
 
-// All by their names in MinIO.
+// The content of the file. Each map is keyed by the names in MinIO.
 struct MinioIam {
     struct User {
         std::string secret = {};
@@ -33,9 +33,9 @@ struct MinioIam {
         std::string parent = {};
         std::string secret = {};
         bool is_enabled = false;
-        std::optional<std::string> policy = {};  // absent: all that its parent may
+        std::optional<std::string> policy = {};  // absent: it has all rights of its parent
         std::uint64_t expires_ms = 0;            // 0: never
-        std::string obstacle = {};               // why it cannot be taken over
+        std::string obstacle = {};               // why it cannot be imported; else empty
         std::string name = {};
     };
     std::map<std::string, std::string> policies = {};
@@ -47,7 +47,7 @@ struct MinioIam {
     std::set<std::string> outside_groups = {};
 };
 
-// Fails with kInvalid.
+// Fails with kInvalid if `zip` is not such a file.
 Result<MinioIam> read_minio_iam(std::string_view zip);
 
 }  // namespace hamster::importer

@@ -31,10 +31,11 @@ struct LocalIam {
     // Both return why such a user or key pair cannot be created; empty if it can.
     std::function<std::string(const std::string&)> judge_user_name = {};
     std::function<std::string(const iam::KeyPair&)> judge_pair = {};
-    bool keeps_key_names = true;  // by the level of the cluster
+    bool keeps_key_names = true;  // whether the cluster's format level can store them
 };
 
 struct IamPlan {
+    // One line of the report. "narrowed" means imported with fewer rights than in MinIO.
     struct Line {
         std::string kind = {};     // policy, group, user, key
         std::string name = {};     // in MinIO

@@ -1,7 +1,7 @@
-// During an import's survey, checks by sampling whether the source's access key may read the tags
-// and locks of a bucket's versions. Without those permissions a store responds as if there were
-// none, so they would be lost unnoticed. It can also sample ACLs, which no GET shows. Use it on the
-// event loop of the Context.
+// During an import's survey (its first stage), checks by sampling whether the source's access key
+// may read the tags and locks of a bucket's versions. Without those permissions a store responds as
+// if there were none, so they would be lost unnoticed. It can also sample ACLs, which no GET shows.
+// Use it on the event loop of the transfer::Context.
 #pragma once
 
 #include <cstdint>
@@ -18,12 +18,13 @@ namespace hamster::importer {
 
 class PermissionProbe {
   public:
-    // `run` outlives it.
+    // `run`, the shared state of the import, outlives it. With `looks_for_acls` it samples ACLs
+    // too.
     PermissionProbe(ImportRun* run, const proto::ImportBucket& bucket, bool looks_for_acls);
 
     // Call it for each chunk of the listing. Permissions can differ by prefix, so it probes the
     // first key of each of the first folders, and one key in a thousand. It reports a missing
-    // permission once.
+    // permission once, in `tally`.
     runtime::Task<void> look_at(const KeyChunk* chunk, ImportTally* tally);
 
   private:

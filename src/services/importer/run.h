@@ -1,7 +1,8 @@
 // The state that the tasks of an import share while it runs on this node: the client for the source
 // (the other S3 store), the limits on rate and concurrency, retry backoff, the current error, and
 // whether the tasks must stop. A run is only in memory; after a change of leader, a new run resumes
-// from the stored progress (ledger.h). Use it on the event loop of the Context.
+// from the stored progress (ledger.h). Use it on the event loop of the transfer::Context. A `View`
+// is a read snapshot of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -28,14 +29,16 @@ class ImportRun {
               std::unique_ptr<s3client::Client> source);
 
     [[nodiscard]] const transfer::Context& context() const { return *context_; }
-    // As it was when this run began.
+    // Returns the import's row in the metadata, as it was when this run began.
     [[nodiscard]] const proto::Import& row() const { return row_; }
     [[nodiscard]] proto::Caller caller() const;
     // Whether the operator has accepted this kind of difference (differences.h).
     [[nodiscard]] bool accepts(std::string_view difference) const;
-    // As source_has_copy_of(). If that cannot be read, the run fails.
+    // Whether the source holds a replica of this local bucket (source_has_copy_of()). If that
+    // cannot be read, the run fails.
     bool reads_copy_of(const std::string& bucket);
-    // As obstacle_of(), and what the settings here forbid.
+    // Returns why the version cannot be stored here, by obstacle_of() or by this cluster's
+    // settings; empty if it can.
     [[nodiscard]] std::string obstacle_to(const s3client::ListedVersion& version) const;
     // Whether the cluster's format level can store accepted differences, and the source of a
     // version.
@@ -47,7 +50,7 @@ class ImportRun {
     // It stays true even if this node becomes the leader again.
     bool is_over();
     void end();
-    // Ends it, and the import is to be FAILED.
+    // Ends the run, and the import is then marked FAILED.
     void fail(std::string why);
     [[nodiscard]] const std::string& failure() const { return failure_; }
     void set_rate(std::uint64_t bytes_per_s) { pace_.set_rate(bytes_per_s); }
@@ -58,9 +61,10 @@ class ImportRun {
     // something works again. Only the import's status names the `object`; the list of jobs and the
     // log do not.
     runtime::Task<bool> back_off(std::uint32_t failures, std::string why, std::string object = {});
-    // Tells the job of such a failure.
+    // Reports such a failure to the job.
     void note_error(std::uint32_t failures, std::string why);
     void note_success();
+    // The `why` of back_off() that the operator sees now, and since when.
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
     [[nodiscard]] std::uint64_t trouble_since_ms() const { return trouble_since_ms_; }
     // Retries until it gets a linearizable view of the metadata. Returns nullopt if the run is
@@ -75,14 +79,14 @@ class ImportRun {
     std::size_t slots_taken = 0;
 
     // Whether to give up a request: it was refused, or got an unusable response, several times in a
-    // row while the source otherwise worked. A missing permission is never given up on, but
-    // retried.
+    // row while the source otherwise worked. `strikes` counts those times. A missing permission is
+    // never given up on, but retried.
     runtime::Task<bool> should_give_up(s3client::Failure failure, std::uint32_t* strikes);
 
-    // Work of this run, whether it is noted or not: for the speed.
+    // The work of this run, whether it is committed or not, from which the speed is computed.
     std::uint64_t bytes_done = 0;
     std::uint64_t versions_done = 0;
-    // It grows with any work that succeeds.
+    // Returns a number that grows with any work that succeeds.
     [[nodiscard]] std::uint64_t work_done() const {
         return bytes_done + versions_done + requests_done_;
     }

@@ -1,6 +1,6 @@
 // Adapts the body of an HTTP response from the source of an import to an objects::BodySource, so
 // that it is stored while it is downloaded. It applies the import's rate limit, and fails if the
-// body's size or an expected digest is wrong. Use it on the event loop of the Context.
+// body's size or an expected digest is wrong. Use it on the event loop of the transfer::Context.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,8 @@ class ImportedBody final : public objects::BodySource {
     ImportedBody(ImportRun* run, http::Response response, std::uint64_t size)
         : run_(run), response_(std::move(response)), left_(size) {}
 
-    // These two before the first read. It is an error if the body has another digest.
+    // Call expect() and find_md5() before the first read. With expect(), it is an error if the body
+    // has another digest.
     void expect(crypto::DigestKind kind, std::string value);
     // `md5` outlives it, and is set at the end of the body.
     void find_md5(std::string* md5);
@@ -35,7 +36,7 @@ class ImportedBody final : public objects::BodySource {
     struct Hashing {
         crypto::Digest digest;
         std::string expected = {};
-        std::string* found = nullptr;  // instead
+        std::string* found = nullptr;  // if set, it receives the digest, and `expected` is unused
     };
 
     Result<void> finish_digests();
@@ -43,7 +44,7 @@ class ImportedBody final : public objects::BodySource {
 
     ImportRun* run_;
     http::Response response_;
-    std::uint64_t left_;  // that has not been received
+    std::uint64_t left_;  // bytes that have not been received
     base::Bytes piece_;
     bool is_at_end_ = false;
     std::optional<Error> error_;

@@ -19,19 +19,21 @@ namespace hamster::importer {
 struct SourceDocuments {
     std::map<std::string, std::string> bodies = {};
     std::set<std::string> refused = {};  // the store will not show these
+    // False if the store does not support bucket policies.
     bool knows_policies = true;
     std::string compression = {};  // only a Hamster tells it
 };
 
 // Sets all of `bucket` but its name and its lock. It fails only if the versioning is not known.
 s3client::Outcome<> take_source_documents(const SourceDocuments& documents, SourceBucket* bucket);
-// Sets its lock, from the answer to GetObjectLockConfiguration.
+// Sets the bucket's lock from the response to GetObjectLockConfiguration.
 s3client::Outcome<> take_source_lock(const std::string& xml, SourceBucket* bucket);
 
 // Whether the ACL of a bucket or a version names anybody but its owner.
 bool acl_grants_to_others(std::string_view xml);
 
-// For the kind NOT_KEPT, `text` must begin with the name of the setting.
+// Builds a finding, an entry of the import's report. For the kind NOT_KEPT, `text` must begin with
+// the name of the setting.
 proto::Finding finding_about_bucket(proto::Finding::Kind kind, const std::string& bucket,
                                     std::string text);
 

@@ -4,8 +4,9 @@
 // - with `-mirror`, remove the versions that a dry run has shown to be deleted at the source;
 // - compare each bucket with its source, and then the lists of buckets.
 //
-// Each resumes at the progress in the ledger, and returns early if the run is over. They run on the
-// event loop of the Context, and the run and the ledger must outlive the calls.
+// The run is the import's state in memory, and the ledger its stored progress. Each stage resumes
+// at that progress, and returns early if the run is over. They run on the event loop of the
+// transfer::Context, and the run and the ledger must outlive the calls.
 #pragma once
 
 #include <optional>
@@ -24,7 +25,8 @@ runtime::Task<void> compare_stores(ImportRun* run, ImportLedger* ledger);  // co
 runtime::Task<void> copy_bucket(ImportRun* run, ImportLedger* ledger);     // copy_bucket.cc
 runtime::Task<void> compare_bucket(ImportRun* run, ImportLedger* ledger);  // compare_bucket.cc
 
-// The id of that bucket here, once it has been made. nullopt: the run is over, or has failed now.
+// Returns the id of the local bucket `name`, once it has been created. Returns nullopt if the run
+// is over, or has failed now.
 runtime::Task<std::optional<base::BucketId>> made_bucket_id(ImportRun* run, std::string name);
 
 }  // namespace hamster::importer

@@ -1,7 +1,7 @@
 // Collects the counts and findings of an import for one object key, or for the settings of one
-// bucket. A finding is an entry in the import's report, such as a version that was left out or
-// differs. Tasks fill tallies independently, and ImportLedger (ledger.h) then adds them to the
-// stored progress. No I/O.
+// bucket; such a collection is a "tally". A finding is an entry in the import's report, such as a
+// version that was left out or differs. Tasks fill tallies independently, and ImportLedger
+// (ledger.h) then adds them to the stored progress. No I/O.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,8 @@ struct NotKept {
 };
 
 struct ImportTally {
-    // A key can have millions of versions. Further findings are only counted.
+    // The limits of `findings`, because a key can have millions of versions. Further findings are
+    // only counted, in `unnamed`.
     static constexpr std::size_t kMostNamed = 1000;
     static constexpr std::size_t kMostNamedBytes = 1U << 20U;  // two such fit into a command
 
@@ -33,7 +34,8 @@ struct ImportTally {
     std::vector<proto::Finding> findings = {};
     std::size_t named_bytes = 0;
     std::uint64_t unnamed = 0;
-    std::map<std::string, std::uint64_t> differences = {};  // findings, by their `difference`
+    // the number of findings of each `difference`
+    std::map<std::string, std::uint64_t> differences = {};
 
     // Both add a finding and count it; of findings about a bucket, only NOT_KEPT has a counter. The
     // ledger fills in the bucket's name.

@@ -1,7 +1,7 @@
 // Two iterators over all object versions of a bucket in listing order, for an import: SourceWalk
 // lists the source (the other S3 store), and LocalWalk this cluster. Both fetch a page at a time,
-// and retry transient failures. Use them on the event loop of the Context; the run must outlive
-// them.
+// and retry transient failures. Use them on the event loop of the transfer::Context. The run, which
+// is the import's shared state, must outlive them. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <deque>
@@ -18,7 +18,7 @@ namespace hamster::importer {
 
 inline constexpr const char* kSourceBucketIsGone = "the source has deleted the bucket meanwhile";
 
-// Whether its versions are listed, and asked for by their ids.
+// Whether the bucket's versions are listed, and requested by their ids.
 inline bool lists_versions(const proto::ImportBucket& bucket) {
     return bucket.versioning() != proto::VERSIONING_NEVER;
 }
@@ -35,13 +35,14 @@ class SourceWalk {
     // Starts after all versions of the key `after`.
     SourceWalk(ImportRun* run, const proto::ImportBucket& bucket, std::string after);
 
-    // The next version, valid until pop(). Null: the end, the run is over, or has_given_up().
+    // Returns the next version, valid until pop(). Returns null at the end, if the run is over, or
+    // if has_given_up().
     runtime::Task<const s3client::ListedVersion*> peek();
     s3client::ListedVersion pop();
     // An alternative to peek() and pop(): returns up to a page of the next key's versions. The
     // chunk is empty where peek() would return null.
     runtime::Task<KeyChunk> next_chunk();
-    // The source has deleted the bucket, or its listing can never be used.
+    // Whether the source has deleted the bucket, or its listing can never be used.
     [[nodiscard]] bool has_given_up() const { return !obstacle_.empty(); }
     [[nodiscard]] const std::string& obstacle() const { return obstacle_; }  // for people
 
@@ -69,22 +70,23 @@ class LocalWalk {
     LocalWalk(ImportRun* run, const proto::ImportBucket& bucket, const base::BucketId& id,
               std::string after);
 
-    // Null: the end, or the run is over.
+    // Returns the next version; null at the end, or if the run is over.
     runtime::Task<const ComparedVersion*> peek();
     ComparedVersion pop();
 
   private:
     ImportRun* run_;
     base::BucketId bucket_;
+    // Whether the source's lifecycle rules were imported with the bucket.
     bool has_rules_of_source_;
-    std::uint64_t mark_;  // of the source
+    std::uint64_t mark_;  // the hash of the source's URL (provenance.h)
     meta::ListQuery query_;
     std::optional<base::VersionId> after_version_;
     std::deque<ComparedVersion> page_;
     bool has_more_ = true;
 };
 
-// Its id here. nullopt: there is no such bucket.
+// Returns the id of the local bucket `name`; nullopt if there is none.
 Result<std::optional<base::BucketId>> own_bucket_id(const meta::View& view,
                                                     const std::string& name);
 
