@@ -12,10 +12,15 @@ namespace hamster::replication {
 
 enum class Acceptable : std::uint8_t {
     kTags,
+    // A copy that is unencrypted, or has another key.
     kEncryption,
+    // A copy that is encrypted with another key.
     kKeyNames,
+    // The remote bucket allows wider access.
     kAccess,
+    // The remote has objects under keys that have no version here.
     kExtraObjects,
+    // The remote lacks replicas that came from a third site, or has them in another state.
     kReplicas
 };
 inline constexpr std::array<std::string_view, 6> kAcceptableNames = {

@@ -3,8 +3,8 @@
 // bucket.
 //
 // There are two implementations. Another Hamster preserves all of a version, including its id and
-// date. Any other S3 store assigns its own ids and dates. Use it on the event loop of the Context;
-// calls for different keys may overlap.
+// date. Any other S3 store assigns its own ids and dates. Use it on the event loop of the
+// transfer::Context; calls for different keys may overlap.
 #pragma once
 
 #include <cstdint>
@@ -27,16 +27,18 @@ struct LinkContext {
     const transfer::Context* context = nullptr;
     s3client::Client* client = nullptr;
     transfer::Throttle* throttle = nullptr;  // null in an admin operation, which sends nothing
-    std::uint64_t link = 0;                  // 0: there is none yet, and the remote is only checked
+    std::uint64_t link = 0;  // its number; 0: there is none yet, and the remote is only checked
     base::BucketId bucket = {};
     std::string remote_bucket = {};
     const jobs::Job* job = nullptr;  // null like `throttle`
-    std::string baton = {};  // name of the fencing token; open_hamster() sets it, if one is used
+    // name of the fencing token (transfer/fencing_token_sender.h); open_hamster() sets it, if one
+    // is used
+    std::string baton = {};
 };
 
 // Part of the error message of a Hamster whose bucket does not accept our replicas.
 inline constexpr std::string_view kConsentHint = "hamster replication accept";
-// The same for a second site.
+// Like kConsentHint, for a second site (the read-only replica of this whole cluster).
 inline constexpr std::string_view kSiteConsentHint = "hamster site consent";
 // Prefixes of the refusals that also block newer versions of the key, at a store that orders
 // versions by their arrival.
@@ -44,30 +46,32 @@ inline constexpr std::string_view kKeyIsDisabled = "its key is disabled";
 inline constexpr std::string_view kNotEncrypted = "the remote does not take it with encryption";
 inline constexpr std::string_view kWaitsForOlder = "it waits for an older version of its key";
 
-// One version to be sent, read from the same view as the row that marks it as pending
-// (proto::Owed).
+// One version to be sent, read from the same view as the row that marks it as pending. "Owed" is
+// the stored name for pending, as in proto::Owed.
 struct OutgoingVersion {
     std::string key = {};
     proto::Version version = {};
-    // The names of the nearest older and newer versions of the key that the link replicates; empty
-    // if there is none.
+    // The ids, as clients see them, of the nearest older and newer versions of the key that the
+    // link replicates; empty if there is none.
     std::string older = {};
     std::string newer = {};
-    std::string as_of = {};          // as in proto::Foreign
-    bool may_be_there = false;       // it has a Copy, or an earlier attempt may have got through
-    std::uint64_t recovered_ms = 0;  // as in proto::Foreign
-    std::vector<std::string> below = {};  // likewise
-    std::vector<std::string> above = {};  // likewise
-    bool is_current = false;              // as in proto::FromSite
+    std::string as_of = {};     // which cluster has read its tags and locks, and when
+    bool may_be_there = false;  // it was sent before, or an earlier attempt may have got through
+    std::uint64_t recovered_ms = 0;  // when this cluster last went back to older metadata; 0: never
+    // older versions, nearest first, in case `older` has not arrived
+    std::vector<std::string> below = {};
+    // versions above it that have earlier dates, nearest first
+    std::vector<std::string> above = {};
+    bool is_current = false;  // the key has no newer version or delete marker here
 };
 struct SendResult {
-    std::string remote_version = {};  // as in proto::Copy
+    std::string remote_version = {};  // the copy's id, at a store that assigns its own ids
     std::string refusal = {};    // why this version was refused, for the operator; empty on success
-    std::uint64_t receipts = 0;  // as in proto::Link
+    std::uint64_t receipts = 0;  // the remote's count of what it has received (proto::Receipts)
 };
 
-// One finding of a comparison. "Here" is the local bucket, and "there" the remote one. A "fault" is
-// a finding that counts against the replica.
+// One result of a comparison. "Here" is the local bucket, and "there" the remote one. A "fault" is
+// a result that counts against the replica.
 struct Difference {
     enum class Kind : std::uint8_t {
         kMissing,    // the remote lacks a version that it should have, and that is not pending
@@ -79,6 +83,7 @@ struct Difference {
         kLeftOut,    // it is missing or differs, and is not to be sent: no fault
         kUnchecked,  // it could not be compared
         kLostHere,   // its bytes cannot be read here
+        // Its bytes cannot be read there.
         kLostThere,
         kWider,            // the bucket there allows more
         kReplica,          // as kLeftOut, but nobody has chosen that: a fault
@@ -92,11 +97,13 @@ struct Difference {
     std::string text = {};       // empty: there is no difference
     bool is_repairable = false;  // whether sending the version again can repair it
 
-    // These without key and version.
+    // These four leave `key` and `version` empty.
     static Difference of(const transfer::VersionComparison& found);
     static Difference missing();
     static Difference owed();
+    // Returns kShadows if the version `covers` the one that is current here, and else kOnlyThere.
     static Difference only_there(bool covers);
+    // Turns the difference into kLeftOut, and appends `why` to its text.
     void leave_out(std::string_view why);
 };
 
@@ -106,7 +113,7 @@ struct ComparedPage {
     std::vector<Difference> differences = {};
     std::string next = {};  // the cursor for the next page, as text; empty at the end
 
-    // `id`: as clients see it; empty: null.
+    // Adds a difference about a version. `id` is as clients see it, or empty for the null version.
     void add(Difference difference, const std::string& key, const std::string& id);
 };
 

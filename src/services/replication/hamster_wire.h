@@ -1,7 +1,7 @@
 // The client side of the replication protocol between two Hamster clusters: protobuf messages in S3
 // requests with the subresource `?replica` (docs/formats/replicas.md). It also declares the
 // comparison and the verification that the Destination for a Hamster (hamster.cc) builds on those
-// requests. Use it on the event loop of the Context.
+// requests. Use it on the event loop of the transfer::Context.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ s3client::Call replica_call(const LinkContext& parts, std::string key, const std
 runtime::Task<s3client::Outcome<>> call_hamster(const LinkContext* parts, s3client::Call call,
                                                 google::protobuf::MessageLite* answer);
 
-// As Destination::compare(). hamster_compare.cc
+// Implements Destination::compare() for a Hamster. Defined in hamster_compare.cc.
 runtime::Task<s3client::Outcome<ComparedPage>> compare_with_hamster(const LinkContext* parts,
                                                                     std::string fingerprint,
                                                                     std::string after);
@@ -29,8 +29,10 @@ transfer::VersionComparison compare_with_replica(const LinkRules& terms, const p
                                                  const proto::ReplicaPage::Entry& there);
 
 struct ReadBack {
-    std::string refusal = {};           // as in Arrival
-    std::uint64_t harden_until_ms = 0;  // see LinkRules::hardens(); 0: no
+    std::string refusal = {};  // why the version was refused, as in SendResult; empty on success
+    // if not 0, the retention date to send so that the copy becomes COMPLIANCE
+    // (LinkRules::hardens())
+    std::uint64_t harden_until_ms = 0;
 };
 // Verifies a version that the remote says it has, and sends again any bytes that are lost there.
 // Both pointers must outlive the call. Defined in hamster_read_back.cc.

@@ -2,7 +2,7 @@
 // copied). It opens the Destination, reconnects with backoff after a failure, and periodically
 // checks that the remote bucket is still the same one. Before anything is sent, it stores the
 // remote's fingerprint in the metadata. LinkSender owns it, and uses it on the event loop of the
-// Context.
+// transfer::Context.
 #pragma once
 
 #include <algorithm>
@@ -32,7 +32,7 @@ class LinkConnection {
 
     [[nodiscard]] State state() const { return state_; }
     [[nodiscard]] runtime::Time due_at() const { return due_at_; }
-    // The last connect() has failed.
+    // Whether the last connect() has failed.
     [[nodiscard]] bool is_in_outage() const { return failed_connects_ > 0; }
     // Null unless kUp or kChecking.
     [[nodiscard]] const Destination* destination() const { return destination_.get(); }

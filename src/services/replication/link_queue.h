@@ -1,11 +1,12 @@
-// Decides which object keys a replication link sends next. The versions that are pending are rows
-// in the metadata, in two queues ("lanes"): waiting and failed. Each row has a rising sequence
-// number, its "ticket". This class only reads views of the metadata, and gets the time as an
-// argument.
+// Decides which object keys a replication link (a local bucket and the remote bucket to which it is
+// copied) sends next. The versions that are pending are rows in the metadata, in two queues
+// ("lanes"): waiting and failed. Each row has a rising sequence number, its "ticket". This class
+// only reads the metadata, and gets the time as an argument.
 //
 // A *pass* walks one lane in ticket order, and hands out the key of each row. A key is handed out
-// only once at a time, so a large or stuck one occupies a single slot. A key that cannot be sent
-// now is skipped, and the pass through the waiting lane is then repeated with backoff.
+// only once at a time, so a large or stuck one blocks only one of the parallel sends. A key that
+// cannot be sent now is skipped, and the pass through the waiting lane is then repeated with
+// backoff. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -32,10 +33,10 @@ class LinkQueue {
     LinkQueue(const transfer::Options* options, runtime::Random* random)
         : options_(options), random_(random) {}
 
-    // Returns the next keys, as many as there are free slots. Each is the caller's until finish()
-    // or skip().
+    // Returns the next keys, as many as may be sent in parallel besides those that are taken. Each
+    // is the caller's until finish() or skip().
     Keys take(const meta::View& view, const proto::Link& link, RemoteOrder order);
-    // The same, and it begins the passes that are due.
+    // Like take(), and it also begins the passes that are due.
     Keys take_due(const meta::View& view, const proto::Link& link, RemoteOrder order,
                   runtime::Time now);
     void finish(const std::string& key) { keys_.erase(key); }
@@ -45,21 +46,21 @@ class LinkQueue {
     [[nodiscard]] bool has_new_turn(const std::string& key) const;
     void note_read(const std::string& key) { keys_.at(key) = KeyState::kRead; }
 
-    // What was skipped can be sent now: the next pass needs no pause.
+    // Call it when what was skipped can be sent: the next pass then needs no backoff.
     void end_pause();
-    // The same, and that pass begins at once, so that the oldest ones go first.
+    // Like end_pause(), and that pass begins at once, so that the oldest versions go first.
     void rewind();
 
     [[nodiscard]] bool has_keys() const { return !keys_.empty(); }
     [[nodiscard]] TicketsTaken taken() const { return taken_; }
-    // When take_due() has work in the failed lane.
+    // Returns when take_due() has work in the failed lane.
     [[nodiscard]] runtime::Time retry_at() const;
 
   private:
     enum class KeyState : std::uint8_t { kNewTurn, kRead };
     enum class Pass : std::uint8_t { kWithoutGaps, kHasSkipped };
 
-    // True: the pass has come to the end.
+    // Returns true if the pass has come to the end of the lane.
     bool take_lane(const meta::View& view, const proto::Link& link, RemoteOrder order,
                    meta::QueueKind lane, Keys* out);
 

@@ -1,7 +1,7 @@
 // Commits the results of a replication link to the metadata: which versions were sent, refused or
 // dropped, and the link's current error. It proposes one SettleCopies command at a time, which
 // batches all results that have accumulated meanwhile, and retries it on failure. LinkSender owns
-// it, and uses it on the event loop of the Context.
+// it, and uses it on the event loop of the transfer::Context.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +21,10 @@ class LinkResultWriter {
     LinkResultWriter(const transfer::Context* context, jobs::Job* job, std::uint64_t link)
         : context_(context), job_(job), link_(link) {}
 
-    // Returns when the result is applied. If the job is ending, the proposal is still tried once.
+    // Commits ("settles") one result, and returns when it is applied. If the job is ending, the
+    // proposal is still tried once.
     runtime::Task<void> settle(Item item);
-    // As in proto::Link.
+    // Sets Link.error, which tells the operator why nothing arrives. An empty text clears it.
     void set_error(std::string error);
     [[nodiscard]] bool is_idle() const { return state_ == State::kIdle; }
     [[nodiscard]] std::uint64_t items_settled() const { return items_settled_; }
@@ -40,7 +41,7 @@ class LinkResultWriter {
     std::uint64_t link_;
     State state_ = State::kIdle;
     proto::SettleCopies next_;
-    std::uint64_t items_given_ = 0;  // these two so far
+    std::uint64_t items_given_ = 0;  // the totals of results that were passed in, and committed
     std::uint64_t items_settled_ = 0;
     runtime::Signal settled_;
     runtime::Gate gate_;

@@ -2,7 +2,8 @@
 // equal, and explains a difference to the operator. That depends on the bucket's replication rules,
 // on the lifecycle rules of both sides, and on the differences that the operator has accepted
 // (accepted.h). The destinations for Hamster and for other stores share it. The rules are in
-// docs/reference/replication.md. Use it on the event loop of the Context.
+// docs/reference/replication.md. Use it on the event loop of the transfer::Context. A `View` is a
+// read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +16,7 @@
 
 namespace hamster::replication {
 
+// Converts a local error to the failure type of the S3 client.
 template <class T>
 s3client::Outcome<T> outcome_here(Result<T> result) {
     if (!result) return std::unexpected(s3client::Failure{.message = result.error().context});
@@ -26,6 +28,7 @@ struct NewerVersions {
     std::uint64_t count = 0;
     std::uint64_t oldest_ms = 0;
 };
+// What decides whether a lifecycle rule of the remote has expired a version there.
 struct RemoteExpiry {
     const proto::Lifecycle* rules = nullptr;
     NewerVersions newer = {};
@@ -44,6 +47,7 @@ class LinkRules {
     // Returns a hint to append to a message, which says how to accept the difference. For a link to
     // a second site it is empty, except for key names.
     [[nodiscard]] std::string how_to_accept(Acceptable what) const;
+    // Whether a replication rule selects the version for this link.
     [[nodiscard]] bool wants(const std::string& key, const proto::Version& version) const;
     // Whether an operator may expect the version at the remote, even if it is not sent.
     [[nodiscard]] bool expects(const std::string& key, const proto::Version& version) const;
@@ -64,11 +68,12 @@ class LinkRules {
     // Classifies a version that the remote lacks: missing, or expired by a lifecycle rule there.
     [[nodiscard]] Difference missing(const std::string& key, const proto::Version& version,
                                      const RemoteExpiry& expiry) const;
-    // Reclassifies a difference if the version is still pending, or will never be sent.
+    // Reclassifies a difference if the version is still pending (`is_owed`), or will never be sent.
     [[nodiscard]] Difference weigh(Difference found, const std::string& key,
                                    const proto::Version& version, bool is_owed) const;
     // Whether it is a fault that the remote serves this object of a key that has no version here.
     [[nodiscard]] bool is_extra(const std::string& key, const proto::Version& there) const;
+    // Adds a difference to `page` if the remote bucket is open to more people than the local one.
     void compare_access(const proto::OpenAccess& there, ComparedPage* page) const;
 
   private:

@@ -1,10 +1,10 @@
 // Sends the pending versions of one replication link, that is, from one local bucket to one remote
 // bucket (docs/adr/0053). The link's job on the leader calls step() regularly. No task runs while
-// there is nothing to do. Use it on the event loop of the Context.
+// there is nothing to do. Use it on the event loop of the transfer::Context.
 //
 // While the connection is up, each key that LinkQueue hands out gets a task. That task sends the
 // versions of its key oldest first, each after the result of the previous one was committed to the
-// metadata ("settled").
+// metadata ("settled"). A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -38,16 +38,18 @@ class LinkSender {
         enum class State : std::uint8_t { kSending, kFinished, kSkipped };
         std::string key = {};
         std::string from = {};  // the position among the key's versions at which to continue
-        Item last = {};         // that it has settled
+        Item last = {};         // the last result that it has settled
         State state = State::kSending;
     };
 
     [[nodiscard]] std::optional<proto::Link> link_in(const meta::View& view) const;
     jobs::Next report(const proto::Link& link);
     [[nodiscard]] std::string waits_for(const proto::Link& link) const;
+    // Returns how long the job may sleep until the next step().
     [[nodiscard]] runtime::Micros rest(const proto::Link& link) const;
     void set_error(std::string error);
 
+    // Scans the bucket for versions to send.
     runtime::Task<void> sweep();
     runtime::Task<void> connect();
     void start_keys(LinkQueue::Keys keys);
@@ -66,7 +68,7 @@ class LinkSender {
     LinkQueue queue_;
     LinkResultWriter result_writer_;
     runtime::Semaphore sending_;
-    std::string error_;            // as in proto::Link
+    std::string error_;            // why nothing arrives; empty if versions do
     std::uint64_t copied_before_;  // Link.copied when it last had caught up
     std::uint64_t pages_swept_ = 0;
     std::uint64_t work_reported_ = 0;

@@ -1,6 +1,6 @@
 // Streams the bytes of a local object version, or of one of its parts, as the body of a replication
 // request. The bytes are verified while they are read, and are subject to the link's Throttle. Use
-// it on the event loop of the Context.
+// it on the event loop of the transfer::Context.
 //
 // A version that is encrypted with a client's key (SSE-C) cannot be decrypted here. For it, the
 // body is one whole part in its stored, encrypted form.
@@ -24,14 +24,14 @@ class LocalBody final : public http::BodySource {
 
     [[nodiscard]] std::optional<std::uint64_t> size() const override;
     runtime::Task<Result<base::Bytes>> read(std::uint64_t offset) override;
-    // After a failed request, says why this version cannot be read, for Arrival::refusal. It is
+    // After a failed request, says why this version cannot be read, for SendResult::refusal. It is
     // empty if reading did not fail, or failed only transiently.
     [[nodiscard]] const std::string& refusal() const { return refusal_; }
     // The encryption parameters of an SSE-C part. Valid once some of the part was read.
     [[nodiscard]] const proto::Seal& seal() const { return seal_; }
 
   private:
-    // The rest of the range, behind its first `skipped` bytes.
+    // Opens the rest of the range, after its first `skipped` bytes.
     runtime::Task<Result<void>> open(std::uint64_t skipped);
     runtime::Task<Result<void>> open_sealed(meta::View view);
     [[nodiscard]] bool is_sealed() const;

@@ -22,32 +22,34 @@
 
 namespace hamster::replication::other_store {
 
-inline constexpr std::string_view kMarkName = "hamster-version";  // behind x-amz-meta-
+// the mark's header, after x-amz-meta-
+inline constexpr std::string_view kMarkName = "hamster-version";
 // limit on the versions of a key that are examined
 inline constexpr std::size_t kMostVersionsOfKey = 20'000;
 
-// Returns the version id that clients see. Many versions can have the id null, so the mark of those
-// is "null-" and their position in the key's history.
+// Returns the version's mark, which is the id that clients see. Many versions can have the id null,
+// so the mark of those is "null-" and their position in the key's history.
 std::string mark_of(const proto::Version& version);
 // Returns the mark of a remote version; empty if it is not one of our copies.
 std::string mark_in(const proto::Version& there);
 // Whether `here` was imported from that entry.
 bool is_original_of(const proto::Version& here, const s3client::ListedVersion& there);
-// As in ?versionId=.
+// Returns the id of a listed version in the form that ?versionId= takes.
 inline std::string id_there(const s3client::ListedVersion& listed) {
     return listed.id.empty() ? "null" : listed.id;
 }
 // Returns the headers of the request that creates the copy.
 std::vector<s3::Header> headers_of_copy(const proto::Version& version, std::uint64_t now_ms);
-// No part of it between slashes is empty, `.` or `..`.
+// Whether no part of `key` between slashes is empty, `.` or `..`.
 bool is_tidy_path(std::string_view key);
+// Whether the version has a retention that will still last when a request reaches the remote.
 bool is_retained(const proto::Version& version, std::uint64_t now_ms);
 
 // What a copy lacks of the locks of its version. Nothing is ever lifted or shortened there.
 struct MissingLocks {
     std::optional<proto::Retention> retention = {};
     bool hold = false;
-    bool changes_mode = false;  // from GOVERNANCE
+    bool changes_mode = false;  // the retention there is GOVERNANCE, and is to become COMPLIANCE
 };
 MissingLocks missing_locks(const proto::Version& here, const proto::Version& there,
                            std::uint64_t now_ms);
@@ -65,14 +67,14 @@ struct RemotePosition {
     // such a position.
     bool hides_nothing = false;
 };
-// other_store_spot.cc. Both outlive the call.
+// Both pointers outlive the call. Defined in other_store_spot.cc.
 runtime::Task<s3client::Outcome<RemotePosition>> find_remote_position(
     const LinkContext* parts, const OutgoingVersion* outgoing);
-// nullopt: it is gone.
+// Returns the properties of a remote version; nullopt if it is gone.
 runtime::Task<s3client::Outcome<std::optional<s3client::VersionInfo>>> describe_there(
     const LinkContext* parts, s3client::VersionName name);
-// These two in other_store_compare.cc. `shown`: by HEAD, with its tags and ACL; nullopt: it is only
-// listed.
+// These two are defined in other_store_compare.cc. `shown` is the copy as HEAD shows it, with its
+// tags and ACL; nullopt if it is only listed.
 transfer::VersionComparison compare_with_copy(const proto::Version& here,
                                               const s3client::ListedVersion& listed,
                                               const std::optional<proto::Version>& shown,
@@ -80,14 +82,16 @@ transfer::VersionComparison compare_with_copy(const proto::Version& here,
 runtime::Task<s3client::Outcome<ComparedPage>> compare_page(const LinkContext* parts,
                                                             std::string after);
 
-// These in other_store_settings.cc. A store that lacks an operation has no such setting.
-// Without the grants to its owner. A name without a key: of the bucket.
+// The rest is defined in other_store_settings.cc. A store that lacks an operation has no such
+// setting.
+//
+// Returns the ACL without the grants to its owner. If `name` has no key, it is that of the bucket.
 runtime::Task<s3client::Outcome<proto::Acl>> acl_there(const LinkContext* parts,
                                                        s3client::VersionName name);
 runtime::Task<s3client::Outcome<proto::OpenAccess>> access_there(const LinkContext* parts);
-// Those rules that can be read, and are understood.
+// Returns those lifecycle rules that can be read, and are understood.
 runtime::Task<s3client::Outcome<proto::Lifecycle>> lifecycle_there(const LinkContext* parts);
-// False also if the key pair may not know.
+// Whether the remote bucket has default encryption; false also if the key pair may not read that.
 runtime::Task<s3client::Outcome<bool>> encrypts_by_default(const LinkContext* parts);
 
 }  // namespace hamster::replication::other_store

@@ -20,16 +20,20 @@ class UploadFeatures {
     // them at once, so that their bytes are not sent in vain.
     using Refusals = std::map<std::string, std::string>;
 
-    // Both pointees must outlive it. `is_sealed_there` says that the remote bucket has default
-    // encryption, maybe with a better key than a request would get.
+    // `whole` is the version with all its features. Both pointees must outlive it.
+    // `is_sealed_there` says that the remote bucket has default encryption, maybe with a better key
+    // than a request would get.
     UploadFeatures(const proto::Version* whole, Refusals* refusals, bool is_sealed_there);
 
+    // Returns the version to upload next, without the features that were dropped.
     [[nodiscard]] proto::Version version() const;
-    // Why it would be stored without its encryption; empty: it would not.
+    // Returns why the version would be stored without its encryption; empty if it would not.
     [[nodiscard]] std::string why_plain() const;
     // Drops a feature in response to `failure`. Returns false if the failure is not about any of
     // them.
     bool drop_refused_feature(const s3client::Failure& failure);
+    // Call it when the store has accepted the upload. It adds the last dropped feature to the
+    // Refusals.
     void note_taken();
 
   private:
@@ -44,7 +48,7 @@ class UploadFeatures {
     const proto::Version* whole_;
     Refusals* refusals_;
     bool is_sealed_there_;
-    std::map<Extra, std::string> left_out_;  // with the store's words
+    std::map<Extra, std::string> left_out_;  // with the store's error messages
     std::optional<Extra> last_;
 };
 

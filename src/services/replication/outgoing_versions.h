@@ -1,7 +1,8 @@
-// Reads from one view of the metadata what a replication link sends next for an object key: first
-// the row of the next pending version, and then that version with all that the remote needs to
-// place it among the others (a OutgoingVersion). LinkSender calls it. The terms "lane" and "ticket"
-// are explained in link_queue.h. It can be called on any thread.
+// Reads from the metadata what a replication link sends next for an object key: first the row of
+// the next pending version, and then that version with all that the remote needs to place it among
+// the others (an OutgoingVersion). LinkSender calls it. Pending versions are in one of two queues
+// ("lanes"), and a "ticket" is a sequence number in them (link_queue.h). It can be called on any
+// thread. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>

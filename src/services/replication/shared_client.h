@@ -1,6 +1,7 @@
-// One S3 client that all replication links to a second site share. There is one link for each
-// bucket, and with a client each they would use up all connections of that site. It limits how many
-// handshakes and how many sends run at once. Use it on the event loop of the Context.
+// One S3 client that all replication links to a second site (the read-only replica of this cluster)
+// share. There is one link for each bucket, and with a client each they would use up all
+// connections of that site. It limits how many handshakes and how many sends run at once. Use it on
+// the event loop of the transfer::Context.
 #pragma once
 
 #include <cstddef>
@@ -15,14 +16,16 @@ class SharedClient {
   public:
     SharedClient(const transfer::Options& options, proto::Remote remote);
 
-    // Opens a destination for LinkConnection, whose sends wait for a free slot. This object must
-    // outlive the destination.
+    // Opens a destination for LinkConnection, whose sends wait while too many others run. This
+    // object must outlive the destination.
     runtime::Task<LinkConnection::Opened> open(LinkContext parts);
 
+    // Counts one more LinkSender that uses this client.
     void join() { ++senders_; }
     // Call it before a sender stops. The last call aborts all requests, and no sender may join
     // after it.
     void leave();
+    // Whether the client is still in use, and was made for exactly this `remote`.
     [[nodiscard]] bool serves(const proto::Remote& remote) const;
 
   private:

@@ -1,7 +1,7 @@
 // The extra information that replication sends when the remote is a second site, the read-only
 // replica of this whole cluster. Such a site must be able to take over, so it also gets the owner
 // and ACL of each version, and versions that are encrypted with a client's key (SSE-C). The format
-// is in docs/formats/site-versions.md. Use it on the event loop of the Context.
+// is in docs/formats/site-versions.md. Use it on the event loop of the transfer::Context.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace hamster::replication {
 
-// Whether this is the link to a second site. False if it has gone.
+// Whether this is a link to a second site. Returns false if the link no longer exists.
 bool is_link_of_site(const LinkContext& parts);
 // Adds the owner, the ACL, a hash of the lifecycle rules if they created the delete marker, and
 // what is needed to check an SSE-C key.
