@@ -2,7 +2,7 @@
 // changed. The second site reports the affected buckets, and the first site (which takes the
 // writes) marks their replication links as "in doubt". A link stays in doubt until a comparison of
 // both sides has checked the bucket. See docs/formats/sites.md. Runs at the first site, on the
-// event loop of the Context.
+// event loop of the transfer::Context.
 #pragma once
 
 #include <string_view>

@@ -2,7 +2,8 @@
 // the first site in one pass of its job (settings_sync_job.h). The settings of all buckets together
 // can be far larger than memory. So a pass loads only a few of the buckets that may differ, and the
 // others are deferred: the rules in target_state.h leave them unchanged. The queue is kept between
-// passes, and starts with all buckets. Use it from one thread at a time.
+// passes, and starts with all buckets. Use it from one thread at a time. A `View` is a read
+// snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +22,8 @@ namespace hamster::sites {
 class BucketQueue {
   public:
     // Adds the buckets of both sites to `at`, which must be complete otherwise. Buckets whose turn
-    // it is are added with their settings; the others are listed in `at->resting`. It blocks, so do
-    // not call it on an event loop.
+    // it is are added with their settings; the others are listed in `at->deferred_buckets`. `level`
+    // is a format level, as for fit_to_level(). It blocks, so do not call it on an event loop.
     Result<void> add_buckets(const meta::View& view, std::uint32_t level, SyncInputs* at);
     // Dequeues the buckets of the last pass. Call it when that pass had nothing to change and has
     // stored its differences.
@@ -33,8 +34,9 @@ class BucketQueue {
   private:
     // What the rules need to know about a deferred bucket.
     struct Known {
-        std::optional<proto::DescribedBucket> wanted;  // without its settings
-        std::vector<proto::Difference> differences;    // without their long texts
+        // the first site's bucket, without its settings
+        std::optional<proto::DescribedBucket> wanted;
+        std::vector<proto::Difference> differences;  // without their long texts
         bool has_owner_here = false;
     };
 

@@ -2,7 +2,8 @@
 // (users, groups, roles, policies, identity providers), access keys, and buckets with their
 // settings. Each of these is one "item". A Description has nothing that only this cluster could
 // use, so it can be replicated to a second site or compared with a declaration file. It holds
-// secrets in the clear. The format is in docs/formats/description.md.
+// secrets in the clear. The format is in docs/formats/description.md. A `View` is a read snapshot
+// of the metadata.
 #pragma once
 
 #include <map>
@@ -33,7 +34,7 @@ struct Description {
 
 // Reads the whole configuration. It blocks, so do not call it on an event loop.
 Result<Description> description_of(const meta::View& view, const crypto::SecretRing& secrets);
-// The same without the buckets.
+// Like description_of(), without the buckets.
 Result<Description> identities_of(const meta::View& view, const crypto::SecretRing& secrets);
 // Adds all buckets, without their settings and quotas.
 Result<void> add_bucket_heads(const meta::View& view, Description* out);

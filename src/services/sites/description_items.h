@@ -1,7 +1,8 @@
 // Converts a cluster's configuration (description.h) to and from the items that the first site of a
-// pairing sends and the second site stores (proto::HeardItem). Each item has a name and a digest,
-// and a secret in it is encrypted with the key of the pairing. The format is in
-// docs/formats/description.md.
+// pairing (which takes the writes) sends and the second site (its read-only replica) stores.
+// "Heard" is the stored name for received, as in proto::HeardItem. Each item has a name and a
+// digest, and a secret in it is encrypted with the key of the pairing. The format is in
+// docs/formats/description.md. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <map>

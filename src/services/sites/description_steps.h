@@ -14,7 +14,8 @@
 namespace hamster::sites {
 
 struct DescriptionStep {
-    std::string item;  // if a step fails, the later ones of its item must be left out
+    // the item's name (item_name()); if a step fails, the later ones of its item must be left out
+    std::string item;
     // ChangeAccess lacks its revision. PutMasterKey has only the name: KeyRing::create() makes it.
     proto::Command command;
 };

@@ -1,8 +1,11 @@
-// Transfers the configuration (description.h) of the first site of a pairing to the second site,
-// which stores it. The sites compare digests, so only changed items are sent, and identities go
-// before buckets. This file has both the sending and the receiving side. Applying the stored
-// configuration is a separate job of the second site (settings_sync_job.h). Any message may be
-// repeated or lost, and may reach any node.
+// Transfers the configuration (description.h) of the first site of a pairing (which takes the
+// writes) to the second site (its read-only replica), which stores it. The sites compare digests,
+// so only changed items are sent, and identities go before buckets. This file has both the sending
+// and the receiving side. "Heard" in the names of messages means received from the first site.
+// Applying the stored configuration is a separate job of the second site (settings_sync_job.h). Any
+// message may be repeated or lost, and may reach any node.
+//
+// A `View` is a read snapshot of the metadata. A `meta::Group` is the Raft group of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +21,8 @@
 
 namespace hamster::sites {
 
-// At the first site: one for each pairing, kept between the exchanges. One thread at a time.
+// The sending side. The first site keeps one for each pairing between the exchanges. Use it from
+// one thread at a time.
 class DescriptionSender {
   public:
     explicit DescriptionSender(const transfer::Context* context) : context_(context) {}
@@ -29,8 +33,9 @@ class DescriptionSender {
     // Processes the reply to the last offer.
     void take(const proto::DescriptionReply& reply);
 
-    // Returns the revision (Following.revision) whose configuration the second site has, according
-    // to its last reply. Returns nullopt if there is more to send.
+    // Returns the revision (a counter of configuration changes, Following.revision) whose
+    // configuration the second site has, according to its last reply. Returns nullopt if there is
+    // more to send.
     [[nodiscard]] std::optional<std::uint64_t> told_revision() const;
 
   private:
@@ -55,16 +60,18 @@ class DescriptionSender {
 
     const transfer::Context* context_;
 
-    std::uint32_t level_there_ = meta::kLevel;  // no item is sent before a reply has told it
+    // the second site's format level; no item is sent before a reply has told it
+    std::uint32_t level_there_ = meta::kLevel;
     std::optional<std::uint64_t> revision_;
     proto::Site site_;  // these two: for which the items were made
     crypto::Key256 key_;
     meta::BucketChanges bucket_changes_;
     std::map<std::string, Item> items_;         // of that revision, by name
-    std::string sum_;                           // of them
-    std::map<std::string, std::string> there_;  // digests by name
-    std::string sum_there_;                     // of them
+    std::string sum_;                           // the XOR of their digests
+    std::map<std::string, std::string> there_;  // the second site's digests, by name
+    std::string sum_there_;                     // the XOR of those
     bool is_whole_there_ = false;
+    // A revision is partly sent, and is finished before a newer one is read.
     bool is_half_sent_ = false;
     bool was_answered_ = true;                     // the last offer
     std::optional<std::string> lists_after_ = "";  // while `there_` is not complete

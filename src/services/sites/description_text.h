@@ -9,16 +9,16 @@
 
 namespace hamster::sites {
 
-// user, group, role, policy or provider.
+// Returns "user", "group", "role", "policy" or "provider".
 std::string kind_word(const proto::Entity& entity);
 
-// Empty for none.
+// Returns an empty text if there is no setting.
 std::string setting_text(const proto::BucketSetting& setting);
 std::string quota_text(const proto::Quota& quota);
 // Renders an IAM entity or an access key; empty for null. `all` supplies the names of its groups or
 // of its user.
 std::string identity_text(const proto::Described* item, const Description& all);
-// Of a user or group.
+// Returns the name of the user or group with this id.
 std::string name_by_id(const std::string& id, const Description& all);
 
 }  // namespace hamster::sites

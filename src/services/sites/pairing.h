@@ -2,6 +2,8 @@
 // its read-only replica. They read the secret that both share, and build the metadata commands that
 // change the pairing's state. The first site stores the secret in its remote, and the second site
 // as the secret of an access key. They can be called on any event loop.
+//
+// A `View` is a read snapshot of the metadata. A `meta::Group` is the Raft group of the metadata.
 #pragma once
 
 #include <string>
@@ -23,8 +25,10 @@ Result<std::string> secret_of_pairing(const transfer::Context& context, const me
 // for the current pairing.
 Result<crypto::Key256> pairing_key(const transfer::Context& context, const meta::View& view);
 
+// Returns a ChangeSite command that takes the pairing through `step`.
 proto::Command site_step(const proto::Site& site, proto::ChangeSite::Step step);
-// Returns a NoteSite command, to which the caller adds what is to be recorded.
+// Returns a NoteSite command, to which the caller adds what is to be recorded. `news` is the stored
+// part of the pairing's status that changes often.
 proto::Command site_note(const proto::Site& site, const proto::SiteNews& news);
 // Proposes the command. Fails with kConflict if the state machine refuses it.
 runtime::Task<Result<proto::Answer>> commit_for_site(meta::Group* metadata, proto::Command command);

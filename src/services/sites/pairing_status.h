@@ -2,7 +2,7 @@
 // now, and the other site's half as last reported. The first site (which takes the writes) reports
 // its backlog; the second (the read-only replica) reports what it has not applied. Both use the
 // functions here to decide whether the second site is up to date, so they judge alike. They can be
-// called on any thread.
+// called on any thread. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,7 @@ namespace hamster::sites {
 
 struct PairingStatus {
     proto::Site site;
+    // The part of the stored status that changes often, such as the last contact and the error.
     proto::SiteNews news;
     proto::SiteReport report;
     meta::DateMap dates = {};
@@ -34,7 +35,8 @@ base::Gauge& unreadable_at_site(base::Metrics* metrics);
 // Whether versions that only the second site has may hide replicated ones: it has such versions,
 // and no comparison of this link has since shown that clients do not get them.
 bool may_be_shadowed(const meta::View& view, const proto::Link& link);
-// Puts `heard` into the report. True: the second site has more versions of its own than before.
+// Puts `heard`, the second site's account of what it has not applied, into the report. Returns true
+// if the second site has more versions of its own than before.
 bool take_remainder(const proto::SiteRemainder& heard, proto::SiteReport* report);
 
 // Copies the second site's message counter (`turn`) into the first site's report. Returns true if

@@ -1,7 +1,7 @@
 // One-off calls to the other site of a pairing, which admin operations make independently of the
 // background job that replicates. They fetch a fresh status, or announce that the pairing has
 // ended. Each call times out after a few seconds. They can run on any node, on the event loop of
-// the Context.
+// the transfer::Context.
 #pragma once
 
 #include "sites/pairing_status.h"

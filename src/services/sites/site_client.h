@@ -3,7 +3,7 @@
 // next configuration changes to the second site, the read-only replica. The client then acts on the
 // response: it stores the second site's status, completes a hand-over, or steps down if the second
 // site was promoted. A new instance is made for each pairing, address and leader. Use it on the
-// event loop of the Context.
+// event loop of the transfer::Context.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,7 @@ class SiteClient {
   public:
     SiteClient(const transfer::Context* context, std::string pairing, SiteConnection connection);
 
+    // When to send the next message. kLater means after Options::site_every_ms.
     enum class Again : std::uint8_t { kNow, kSoon, kLater };
     // Exchanges one message, and returns when to send the next. Fails with kConflict if the state
     // of this site has changed meanwhile.
@@ -39,9 +40,9 @@ class SiteClient {
     std::string pairing_;
     SiteConnection connection_;
     DescriptionSender description_sender_;
-    // Both come from the last response. The content of a message is read only after they were
-    // received, so the second site never accepts an older state after a newer one, even from two
-    // leaders.
+    // Both come from the last response; `asked_` counts the second site's requests for a fresh
+    // report. The content of a message is read only after they were received, so the second site
+    // never accepts an older state after a newer one, even from two leaders.
     std::string challenge_;
     std::uint64_t asked_ = 0;
 };

@@ -1,7 +1,7 @@
 // Two background jobs that the Raft leader runs for a site pairing, in which a first site takes the
-// writes and a second site is its read-only replica. Jobs (node/transfer_jobs.h) registers them,
-// and `context` must outlive them. The job that applies replicated settings at the second site is
-// in settings_sync_job.h.
+// writes and a second site is its read-only replica. TransferJobs (node/transfer_jobs.h) registers
+// them, and `context` must outlive them. The job that applies replicated settings at the second
+// site is in settings_sync_job.h.
 #pragma once
 
 #include "jobs/job.h"

@@ -17,13 +17,16 @@ namespace hamster::sites {
 
 struct SyncPlan {
     std::string pairing;
-    std::uint64_t revision = 0;  // for Command.follows_at; each command adds 1
+    // the configuration's revision that the commands require (Command.follows_at); each command
+    // adds 1
+    std::uint64_t revision = 0;
     // Committed before `steps`, so that no replicated item ever exists without its
-    // proto::FollowedMark.
+    // proto::FollowedMark, the row that says that it is replicated.
     std::vector<proto::Command> opening;
     std::vector<DescriptionStep> steps;
     std::vector<proto::Command> differences;
     proto::FollowedState state;
+    // This is the pairing's first pass, which decides what both sites have in common.
     bool adopts = false;
     bool has_all_buckets = true;  // else some that may differ are left to the next passes
 };

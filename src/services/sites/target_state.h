@@ -35,12 +35,14 @@ struct NodeInputs {
 struct SyncInputs {
     NodeInputs around;
     proto::Site site;
+    // The stored summary of the received configuration, with the state after the last pass.
     proto::Following head;
     Description here;
     Description wanted;
-    std::map<std::string, std::string> digests;        // of the items of `wanted`, by their names
-    std::map<std::string, std::string> unread;         // items that are not in `wanted`, and why
-    std::map<std::string, proto::FollowedMark> marks;  // by id
+    std::map<std::string, std::string> digests;  // of the items of `wanted`, by their names
+    std::map<std::string, std::string> unread;   // items that are not in `wanted`, and why
+    // by id: which buckets and entities follow or are kept
+    std::map<std::string, proto::FollowedMark> marks;
     std::map<std::string, proto::Difference> differences;  // by subject
     // The buckets that this pass does not compare. Both descriptions lack their settings, so these
     // buckets and their differences stay unchanged.
@@ -77,7 +79,9 @@ class TargetState {
     // Applies all rules. `situation` outlives it.
     explicit TargetState(const SyncInputs* situation);
 
+    // The inputs.
     const SyncInputs& at;
+    // The configuration that this site should have.
     Description description;
     std::map<std::string, proto::FollowedMark> marks;
     std::map<std::string, proto::Difference> differences;
@@ -87,12 +91,14 @@ class TargetState {
     // this proposal.
     bool has_consent(const DifferenceSubject& matter, std::string_view why,
                      const Proposal& proposal);
+    // These two record a difference that is only reported.
     void conflict(const DifferenceSubject& matter, std::string_view why,
                   const Proposal& proposal = {});
     void note(const DifferenceSubject& matter, std::string_view why);
 
     // Whether this is the pairing's first pass, which decides what both sites have in common.
     [[nodiscard]] bool adopts() const { return at.head.state().pairing() != at.site.pairing(); }
+    // Marks the bucket or entity as one that follows, or as one that is kept.
     proto::FollowedMark& mark(const std::string& id, bool is_kept);
     [[nodiscard]] bool follows(const std::string& id) const;
     [[nodiscard]] bool keeps(const std::string& id) const;
@@ -129,7 +135,7 @@ inline constexpr std::string_view kUndoesOwnChange =
     "This may undo a change that was made here before the other site took over. To keep that "
     "change, make it at the first site too.";
 
-// The rules, in their order. Each has a file goal_*.cc.
+// The rules, in their order. Each has a file target_state_*.cc.
 void adopt_shared(TargetState* target);
 void find_own_changes(TargetState* target);
 void follow_cluster(TargetState* target);

@@ -25,9 +25,10 @@ struct SiteToken {
     bool operator==(const SiteToken&) const = default;
 };
 
-// One word that needs no quotes. It is a secret as long as the pairing lasts.
+// Returns the token as one word that needs no quotes. It is a secret as long as the pairing lasts.
 std::string write_site_token(const SiteToken& token);
-// White space around it is ignored. kInvalid says what to do, and quotes nothing.
+// Ignores white space around the token. Fails with kInvalid, whose message says what to do and
+// quotes nothing.
 Result<SiteToken> read_site_token(std::string_view text);
 
 }  // namespace hamster::sites
