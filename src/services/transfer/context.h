@@ -1,10 +1,14 @@
-// The options of the transfer module, and the parts of the node that it uses. Imports, bucket
-// replication and site replication all get one Context. It owns none of those parts, which must
-// outlive the jobs.
+// The options that the modules importer, replication and sites share, and the parts of the node
+// that they use. All three get one Context. It owns none of those parts, which must outlive the
+// jobs.
 //
 // The jobs run on an I/O loop, so that copying object bodies never delays the control loop, which
 // runs Raft. An admin operation uses a copy whose `world` is that of the control loop
-// (Jobs::context_for_admin()).
+// (node::TransferJobs::context_for_admin()). A "link" is a local bucket and the remote bucket to
+// which it is replicated.
+//
+// A `World` is the clock, disk, network and random source. A `meta::Group` is the Raft group of the
+// metadata.
 #pragma once
 
 #include <chrono>
@@ -39,7 +43,7 @@ struct Options {
     std::uint64_t check_remote_every_ms = 60'000;   // how often a link checks its remote's identity
     std::uint64_t site_every_ms = 1000;             // how often a first site contacts the second
     std::uint64_t note_site_every_ms = 15'000;  // how often both sites store an unchanged report
-    std::size_t page_size = 1000;               // of listings and sweeps
+    std::size_t page_size = 1000;               // of listings, and of scans for versions to send
     std::size_t parallel = 16;                  // versions in flight, per import or link
     http::Proxies proxies;                      // for requests to other stores
 };
@@ -51,6 +55,7 @@ struct Context {
     meta::Group* metadata = nullptr;
     objects::Service* objects = nullptr;
     keys::KeyRing* key_ring = nullptr;
+    // The cluster secret, the key that all members share.
     const crypto::SecretRing* secrets = nullptr;
     crypto::KeySource* keys = nullptr;
     const s3::Settings* s3 = nullptr;
@@ -59,12 +64,14 @@ struct Context {
     base::ClusterId cluster = {};
     Options options = {};
     std::function<bool()> is_overloaded = {};  // whether client requests are queuing; any loop
-    std::function<bool()> is_stopping = {};    // set by Jobs; any loop
-    // RiskSurvey::next_page(); any loop. Empty only in tests.
+    std::function<bool()> is_stopping = {};    // set by TransferJobs; any loop
+    // Calls RiskSurvey::next_page(), from any loop. Empty only in tests.
     std::function<runtime::Task<Result<reconcile::RiskPage>>(reconcile::VersionPlace)>
         survey_risks = {};
+    // While it is closed, as in a copy of a store, nothing may be sent to other systems.
     const jobs::EgressGate* egress_gate = nullptr;
-    FencingTokenSender* fencing_tokens = nullptr;  // set by Jobs; null in an admin operation
+    // set by TransferJobs; null in an admin operation
+    FencingTokenSender* fencing_tokens = nullptr;
     std::function<bool(const std::string&)> is_root_key = {};  // by its id; any thread
 
     [[nodiscard]] runtime::Time now() const { return world->clock.now(); }
@@ -72,7 +79,7 @@ struct Context {
     [[nodiscard]] runtime::Micros retry_after(std::uint32_t failures) const {
         return options.retry.after(failures, &world->random);
     }
-    // For the parts of s3/ops that need no request.
+    // Returns a context for the parts of s3/ops that need no request.
     [[nodiscard]] s3::Context for_s3() const;
 };
 

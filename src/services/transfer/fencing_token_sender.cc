@@ -89,7 +89,7 @@ Task<Outcome<bool>> advance(const Context* context, const FencingTokenReceiver* 
         if (begins_anew || answer.is_taken()) {
             proto::Baton next = successor(*context, *held, answer.count());
             made = next.value();
-            // If another node was faster, the next round goes on with its baton.
+            // If another node was faster, the next round goes on with its token.
             const auto put = co_await context->metadata->propose(
                 meta::put_baton(receiver->name, std::move(next), baton));
             if (!put) co_return failure(put.error().context);

@@ -39,6 +39,8 @@ class FencingTokenSender {
     void doubt(const std::string& name);
 
   private:
+    // The cached result of the last exchange with a receiver. `is_taken` says that it accepted the
+    // token.
     struct Verdict {
         runtime::Semaphore turn{1};
         bool is_taken = false;

@@ -40,6 +40,7 @@ struct ObservedVersion {
     std::optional<Pairs> user_metadata = {};
     std::optional<Pairs> tags = {};
     std::optional<Retention> retention = {};
+    // Whether it has a legal hold.
     std::optional<bool> is_held = {};
     // add_protection() sets these three.
     std::optional<bool> is_encrypted = {};
@@ -47,9 +48,9 @@ struct ObservedVersion {
     std::optional<Pairs> grants = {};          // to whom, and what
 };
 
-// Date, ETag and size.
+// Returns what a listing shows: date, ETag and size.
 ObservedVersion observed_in_listing(const s3client::ListedVersion& listed);
-// All properties as a HEAD request shows them, so the date has whole seconds.
+// Returns all properties as a HEAD request shows them, so the date has whole seconds.
 ObservedVersion observed_in_full(const proto::Version& version);
 // Adds the encryption and the ACL of `version`, which must be the effective ones that clients see.
 void add_protection(const proto::Version& version, ObservedVersion* seen);
@@ -60,12 +61,13 @@ struct VersionComparison {
 
     std::vector<std::string> different = {};
     std::vector<std::string> unchecked = {};
+    // The locks that are stricter on the copy.
     std::vector<std::string> locked_more = {};
 
     // Records that the copy has another position among the versions of its key, which only the
     // caller can know.
     void add_wrong_order() { different.emplace_back("order"); }
-    // The worst that applies.
+    // Returns the worst verdict that applies.
     [[nodiscard]] Verdict verdict() const;
     [[nodiscard]] bool is_equal() const { return verdict() == Verdict::kEqual; }
     // Describes the verdict; empty if the versions are equal. The reader may have no right to read

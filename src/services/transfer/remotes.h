@@ -1,7 +1,7 @@
 // Helpers for a remote: another S3 store whose address and key pair are kept in the metadata
 // (proto::Remote), for an import or for replication. They validate what the operator enters,
-// encrypt ("seal") and decrypt the secret key with the cluster's secret, and create an S3 client
-// for the remote. They can be called on any event loop.
+// encrypt ("seal") and decrypt the secret key with the cluster secret (the key that all members
+// share), and create an S3 client for the remote. They can be called on any event loop.
 #pragma once
 
 #include <memory>
