@@ -19,8 +19,8 @@ std::string configured_address(const Options& options);
 // is the previous one, and is empty for a new node.
 Result<std::string> advertised_address(const Options& options, const std::string& before);
 
-// A node that is known by a DNS name listens on all addresses, because the name may later resolve
-// to another one.
+// Returns the address to listen on; `announced` is the advertised address. A node that is known by
+// a DNS name listens on all addresses, because the name may later resolve to another one.
 std::string listen_address(const Options& options, const std::string& announced);
 
 // Returns -public-url, or else a guess from the S3 address. Empty if the node does not serve S3.

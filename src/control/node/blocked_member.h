@@ -4,7 +4,8 @@
 // run beside it.
 //
 // If the other members have a leader, they have all committed changes, and the node replaces its
-// metadata with theirs automatically. Used by `Service`, on the control loop.
+// metadata with theirs automatically. Used by `Service`, on the control loop (the node's one event
+// loop for Raft and background work).
 #pragma once
 
 #include "node/service.h"
@@ -27,6 +28,7 @@ class BlockedMember {
     [[nodiscard]] bool has_seen_member() const { return has_seen_member_; }
 
   private:
+    // Sleeps with backoff, and meanwhile reports `error` on the admin address and a control socket.
     runtime::Task<Result<void>> pause(Error error);
     runtime::Task<Result<void>> take_metadata_of_others(Error error);
 
@@ -34,7 +36,9 @@ class BlockedMember {
     const Options* options_;
     StartupWait waiting_;
     bool has_seen_member_ = false;
+    // The number of sleeps, from which the backoff is computed.
     int pauses_ = 0;
+    // It replaces damaged metadata only once, because a dying disk can spoil each new copy.
     bool has_rejoined_ = false;
 };
 

@@ -1,7 +1,8 @@
 // Finds empty folders at the top of a data disk, so that the node can create a bucket for each.
 // Setups written for MinIO create buckets this way, with `mkdir`. A folder is removed once its
 // bucket exists, so that a deleted bucket does not come back. The buckets themselves are created in
-// initial_buckets.h. Runs on the control loop.
+// initial_buckets.h. Runs on the control loop (the node's one event loop for Raft and background
+// work). A disk is a directory that the node stores in, and a `Drive` is the handle of an open one.
 #pragma once
 
 #include <memory>
@@ -18,7 +19,7 @@ namespace hamster::node {
 bool may_be_bucket_folder(std::string_view name);
 
 // Moves the folders to .new-buckets, because a new node needs empty disks. It changes nothing if a
-// disk already holds a node or foreign files.
+// disk already holds a node, or files that are not Hamster's.
 runtime::Task<Result<void>> set_folders_aside(DiskOptions disks);
 // Whether set_folders_aside() would move any folder.
 runtime::Task<bool> has_folders_to_set_aside(DiskOptions disks);
@@ -26,8 +27,9 @@ runtime::Task<bool> has_folders_to_set_aside(DiskOptions disks);
 runtime::Task<void> put_folders_back(DiskOptions disks);
 
 struct BucketFolder {
-    std::weak_ptr<runtime::Drive> drive;  // weak, so that a failed disk can be released
-    std::string path;                     // on the drive
+    // the open disk; weak, so that it can be closed if it fails
+    std::weak_ptr<runtime::Drive> drive;
+    std::string path;  // relative to that disk
     std::string bucket;
 };
 

@@ -5,7 +5,8 @@
 // There are two phases. In form_data_dir() an empty node either creates the cluster or joins it.
 // Then the node runs, but `ClusterFormation` keeps it from serving clients until the cluster has
 // formed. Both phases wait without a timeout and report what they wait for. They return kClosed
-// when Options::stop is requested. Runs on the control loop.
+// when Options::stop is requested. Runs on the control loop (the node's one event loop for Raft and
+// background work). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <optional>
@@ -21,7 +22,7 @@ class DataPath;
 
 namespace hamster::node {
 
-// Does nothing to a directory that has a node.
+// Creates the cluster or joins it. Does nothing to a directory that has a node.
 runtime::Task<Result<void>> form_data_dir(runtime::World* control, crypto::KeySource* keys,
                                           Options options);
 
@@ -30,10 +31,10 @@ class ClusterFormation {
     // The pointers outlive it.
     ClusterFormation(runtime::World* control, crypto::KeySource* keys, const Options* options);
 
-    // Before the cluster port opens.
+    // Call it before the cluster port, on which nodes talk to each other, opens.
     runtime::Task<Result<void>> load();
-    // Returns what the cluster port needs to respond to peers: the key derived from the join
-    // secret, and whether this node is still forming.
+    // Returns what the cluster port needs to respond to peers: the key derived from the join secret
+    // (by which peers know each other), and whether this node is still forming.
     cluster::DiscoveryServer::Setting desk();
     // When it returns, clients may be served, now and after every later start.
     runtime::Task<Result<void>> wait(cluster::Cluster* cluster, objects::DataPath* data_path,
@@ -43,6 +44,7 @@ class ClusterFormation {
     // For a node that has served before. A single-node cluster waits here while one of its peers
     // serves another cluster.
     runtime::Task<Result<void>> check_peers(cluster::Cluster* cluster, Identity identity);
+    // Waits for the first layout, the map that assigns shards to disks.
     runtime::Task<Result<void>> wait_for_layout(objects::DataPath* data_path);
     runtime::Task<Result<void>> wait_for_peers(cluster::Cluster* cluster, Identity identity);
 

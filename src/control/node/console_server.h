@@ -1,7 +1,8 @@
 // Serves the web console and the admin API of a node. It runs one more S3 server on each I/O loop,
 // with the console's endpoint in front of it. These servers either have a listener of their own
 // (-console), or take over connections that were accepted on the admin address, which also serves
-// /metrics and the health checks. Called on the control loop.
+// /metrics and the health checks. Called on the control loop (the node's one event loop for Raft
+// and background work). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <cstddef>
@@ -24,6 +25,7 @@ class ConsoleServer final : public admin::HttpHandler {
     ConsoleServer(admin::Backend* node, const console::Options* options,
                   const s3::Settings* settings);
 
+    // Creates the S3 server of one I/O loop (front.h).
     using MakeFront =
         std::function<std::unique_ptr<Front>(runtime::World*, const console::SharedState*)>;
     // Call when the admin backend is fully initialized. `tls` is the S3 server's TLS setup, or
@@ -35,6 +37,8 @@ class ConsoleServer final : public admin::HttpHandler {
     runtime::Task<bool> drain(runtime::Micros limit);
 
     runtime::Task<admin::HttpResponse> handle(admin::HttpRequest request) override;
+    // Whether a request for `path` on the admin address is for the console. Its connection then
+    // goes to take_over(), with the bytes that were already `received`.
     [[nodiscard]] bool hands_off(std::string_view path) const override;
     runtime::Task<void> take_over(runtime::Stream* stream, std::string received) override;
 
@@ -48,6 +52,7 @@ class ConsoleServer final : public admin::HttpHandler {
     console::SharedState site_;
     std::vector<std::unique_ptr<Front>> fronts_;
     bool is_open_ = false;
+    // Counts the connections taken over, to spread them over `fronts_` in turn.
     std::size_t taken_over_ = 0;
 };
 

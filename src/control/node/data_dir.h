@@ -50,7 +50,7 @@ inline constexpr std::string_view kControlSocket = "admin.sock";
 // acknowledged writes no other node sees.
 Error no_node_error(std::string_view facts);
 
-// In the top of every drive of MinIO.
+// MinIO keeps this folder at the top of each of its data directories.
 inline constexpr std::string_view kMinioDir = ".minio.sys";
 inline constexpr std::string_view kMinioDirAdvice =
     "this directory belongs to MinIO (it holds .minio.sys), and Hamster cannot read MinIO's files. "
@@ -62,8 +62,8 @@ struct Identity {
     base::NodeId node;
     std::uint64_t created_ms = 0;
     bool is_newcomer = false;  // joined a cluster; otherwise founded it
-    // The highest format level that its cluster may have reached. A release that does not know this
-    // level cannot use the directory.
+    // The highest format level (the version of the stored formats and commands) that its cluster
+    // may have reached. A release that does not know this level cannot use the directory.
     std::uint32_t format = meta::kFirstLevel;
     // The store was created by `hamster server` (0.17.0 or later), so MinIO's variables apply to
     // it.
@@ -72,7 +72,8 @@ struct Identity {
 };
 
 std::string format_identity(const Identity& identity);
-// kCorrupt when damaged, kUnsupported when the format is higher than `known`.
+// Fails with kCorrupt if the text is damaged, and with kUnsupported if its format level is higher
+// than `known`. Here and below, `known` is the highest level that this release can read.
 Result<Identity> parse_identity(std::string_view text, std::uint32_t known = meta::kLevel);
 
 // Takes the lock and reads the identity of a directory that init has finished. meta/ may be
@@ -83,20 +84,21 @@ runtime::Task<Result<Identity>> claim_data_dir(runtime::Disk* disk,
 runtime::Task<Result<void>> write_format_file(runtime::Disk* disk, Identity identity);
 
 // Returns true and takes the lock if the directory is empty or holds only the remains of an
-// interrupted init or join. Returns false if it has or had a node. Foreign files are an error.
+// interrupted init or join. Returns false if it has or had a node. Fails if it holds files that are
+// not Hamster's.
 runtime::Task<Result<bool>> claim_if_uninitialized(runtime::Disk* disk);
 // Removes the remains of an interrupted init or join. This is safe, because such a node has never
 // voted and holds no data.
 runtime::Task<Result<void>> discard_unfinished(runtime::Disk* disk);
 
-// A file, or a directory with all in it.
+// Removes a file, or a directory with all in it.
 runtime::Task<Result<void>> remove_tree(runtime::Disk* disk, std::string top);
 
 // Takes the lock and returns the identity for a new cluster's first node: a fresh one, or that of
 // an interrupted init. Refuses a directory that holds anything but Hamster's own unfinished files.
 runtime::Task<Result<Identity>> begin_init(runtime::World* world,
                                            std::uint32_t known = meta::kLevel);
-// The same for a node that joins `cluster`, whose level is not known yet.
+// Like begin_init(), for a node that joins `cluster`, whose format level is not known yet.
 runtime::Task<Result<Identity>> begin_join(runtime::World* world, base::ClusterId cluster,
                                            std::uint32_t known = meta::kLevel);
 // Marks the directory as complete, once its stores exist. `is_forming` also creates kFormingFile.

@@ -3,7 +3,7 @@
 //
 // The file node.applied records what this node has applied. A declaration that is unchanged since
 // an earlier start is not applied again, so a restart does not undo what an operator changed in the
-// meantime. Runs on the control loop.
+// meantime. Runs on the control loop (the node's one event loop for Raft and background work).
 #pragma once
 
 #include <cstddef>
@@ -41,22 +41,30 @@ class DeclarationApplier {
     runtime::Task<Result<void>> apply(const Declared* one);
     runtime::Task<Result<void>> apply_new(declaration::Declaration wanted, const Declared* one,
                                           meta::View view);
+    // Records the key pairs of `wanted` in node.applied (declared_keys.h).
     runtime::Task<Result<void>> note_keys(const declaration::Declaration* wanted);
+    // Records in node.applied what is about to change, so that a crash can be told from an
+    // operator's change.
     runtime::Task<Result<void>> announce(const declaration::Declaration* wanted, std::string source,
                                          bool is_new);
+    // Rewrites node.applied with `lines`. `is_last` ends the first start.
     runtime::Task<Result<void>> note(std::string lines, bool is_last = false);
     [[nodiscard]] std::string present_marks() const;
     runtime::Task<Result<void>> change(const declaration::Declaration* wanted, std::string source,
                                        bool lists_others);
+    // For a declaration that was applied at an earlier start: completes its unfinished buckets.
     runtime::Task<Result<void>> revisit(const declaration::Declaration* wanted, std::string source);
+    // Whether the cluster's format level is below that of this release.
     [[nodiscard]] bool is_level_low() const;
+    // Whether the cluster first responded so recently that its format level may still rise.
     [[nodiscard]] bool is_early() const;
 
     admin::Backend* node_;
     const Options* options_;
     bool is_first_start_ = false;
+    // The number of declarations that this start has applied.
     std::size_t done_ = 0;
-    std::string marks_;  // the lines of node.applied
+    std::string marks_;  // the lines of node.applied, each of which is called a mark
     std::string why_not_ready_;
     std::optional<runtime::Time> answered_at_;  // when the cluster first responded
 };

@@ -4,7 +4,7 @@
 // (docs/adr/0107).
 //
 // It only reads a metadata view, but that may take long: call it on the blocking pool, not on an
-// event loop.
+// event loop. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +19,13 @@
 
 namespace hamster::node {
 
-inline constexpr std::string_view kSeenKeyLine = "key ";  // how their lines in node.applied begin
+// the prefix of a key pair's line in node.applied
+inline constexpr std::string_view kSeenKeyLine = "key ";
 
 // The key pairs that this node has seen at its starts.
 class SeenKeys {
   public:
+    // `lines` is the content of node.applied.
     SeenKeys(const base::NodeId& node, std::string_view lines);
 
     // Removes from `wanted` whatever would restore a revoked or replaced pair, and returns their
@@ -37,7 +39,10 @@ class SeenKeys {
                                                 const declaration::Declaration& wanted) const;
 
   private:
+    // Returns the pair's "mark": the HMAC by which node.applied records it.
     [[nodiscard]] std::string mark_of(const std::string& id, const std::string& secret) const;
+    // Returns those of `ids` whose pair, by the change feed, `hamster apply` or another node has
+    // set.
     [[nodiscard]] Result<std::set<std::string>> set_by_others(const meta::View& view,
                                                               std::set<std::string> ids) const;
 

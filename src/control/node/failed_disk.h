@@ -16,7 +16,7 @@ runtime::Task<Error> examine_failed_start(runtime::Disk* disk, Error error);
 
 // Adds recovery advice to an error from opening the metadata, if it reports corruption.
 Error explain_damaged_metadata(Error error);
-// Whether it comes from RocksDB, whose errors Disk::errors() does not count.
+// Whether the error comes from RocksDB, whose errors Disk::errors() does not count.
 bool is_store_error(const Error& error);
 
 }  // namespace hamster::node

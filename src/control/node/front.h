@@ -1,8 +1,12 @@
 // The S3 front end of one I/O loop: an S3 server with its own listener, credential cache and IAM
 // service. A node creates one for each loop and each kind of address (S3, websites, console).
 //
-// All of its parts run on that I/O loop only. The methods are called from the control loop, and the
-// coroutines among them switch to the I/O loop themselves.
+// All of its parts run on that I/O loop only. The methods are called from the control loop (the
+// node's one event loop for Raft and background work), and the coroutines among them switch to the
+// I/O loop themselves.
+//
+// A `World` is the clock, disk, network and random source. A `meta::Group` is the Raft group of the
+// metadata.
 #pragma once
 
 #include <memory>
@@ -36,7 +40,8 @@ class Front {
 
     // Call these four before open(). What they are given must outlive the front end.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
-    // Serves the requests of the first site (the one that takes writes) when this is its replica.
+    // Makes it serve the messages of the first site (the cluster that takes writes) when this
+    // cluster is that site's replica.
     void serve_first_site(transfer::Context transfers);
     void trace_to(s3::Trace* trace) { context_.trace = trace; }
     void repair_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }

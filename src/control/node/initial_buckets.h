@@ -1,7 +1,10 @@
 // Creates missing buckets when a node starts, owned by root and as a plain CreateBucket would. They
 // are those in Options::buckets and, if the cluster has that setting, one for each empty folder at
 // the top of a disk (bucket_folders.h). A node in development mode keeps polling for new folders
-// while it runs. Runs on the control loop.
+// while it runs. Runs on the control loop (the node's one event loop for Raft and background work).
+//
+// A `World` is the clock, disk, network and random source. A `meta::Group` is the Raft group of the
+// metadata.
 #pragma once
 
 #include <set>
@@ -35,13 +38,14 @@ class InitialBuckets {
     jobs::Step take_new_folders();
     runtime::Task<Result<void>> make_all();
     runtime::Task<Result<void>> make_of_folders();
-    // False: it was refused, and the log says why.
+    // Returns false if the bucket was refused; the log says why.
     runtime::Task<Result<bool>> make(std::string name);
 
     runtime::World* control_;
     meta::Group* metadata_;
     const Options* options_;
     bool is_like_minio_;
+    // The names in Options::buckets that have still to be created.
     std::vector<std::string> left_;
     std::vector<BucketFolder> folders_;
     std::set<std::string>

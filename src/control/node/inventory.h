@@ -3,18 +3,20 @@
 // A single-node cluster with one disk has nothing to repair such a copy from. So it writes a list
 // of its files and their sizes when it stops, and a start from a copy checks the files against the
 // list. The list is stored both in meta/ and in shards/. A start needs both directories, and an
-// archive can end within only one of them, so one list is always there. Call on the control loop,
-// with the lock of the data directory held.
+// archive can end within only one of them, so one list is always there. Call on the control loop
+// (the node's one event loop for Raft and background work), with the lock of the data directory
+// held.
 #pragma once
 
 #include "runtime/world.h"
 
 namespace hamster::node {
 
-// Releases that open lower formats would change the files without removing the list.
+// The first format level with such a list. Releases that open lower formats would change the files
+// without removing it.
 inline constexpr std::uint32_t kInventoryFromFormat = 20;
 
-// After all stores are closed. A failure costs only the check.
+// Call it after all stores are closed. If it fails, only the check is lost.
 runtime::Task<void> write_inventory(runtime::Disk* disk);
 // Fails with Reason::kIncompleteCopy if irreplaceable files are missing or truncated, unless
 // `accepts_loss`. If it passes although files are missing, it marks the directory as a copy,

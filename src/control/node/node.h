@@ -5,6 +5,9 @@
 //
 // Call it on the control loop, the thread that runs Raft and the background work. service.h opens
 // and reopens a node for `hamster serve`.
+//
+// A `World` is the clock, disk, network and random source. A `meta::Group` is the Raft group of the
+// metadata.
 #pragma once
 
 #include <cstdint>
@@ -69,7 +72,7 @@ struct Options {
     std::vector<std::string> buckets;           // created if they are missing
     bool founds_like_minio = false;             // for a new store: Identity::is_like_minio
     Result<void> may_found;                     // an error forbids creating a new store
-    std::string first_profile;                  // erasure profile of a new store; empty: auto
+    std::string first_profile;                  // k+m of a new store's erasure code; empty: auto
     bool must_encrypt = false;                  // serve only once new objects are encrypted
     std::string s3_address = "127.0.0.1:9000";  // empty: no S3 here
     std::string admin_address;                  // empty: no admin endpoint
@@ -84,7 +87,8 @@ struct Options {
     bool allows_weak_root = false;     // a well-known key pair, for tests
     bool is_for_development = false;   // raises an alarm
     crypto::KeyWrappers key_wrappers;  // of master keys that are protected outside of the cluster
-    std::optional<admin::RootCredential> second_root;      // accepted as well
+    std::optional<admin::RootCredential> second_root;  // accepted as well
+    // A "seeker" is a caller that is not a member and searches for a node (root_marks.h).
     std::uint32_t seeker_rounds = cluster::kSeekerRounds;  // PBKDF2 rounds; fewer in tests
     iam::Fetch fetch;                                      // fetches the keys of OpenID providers
     // Applied in this order before the node becomes ready (declared.h).
@@ -102,13 +106,14 @@ struct Options {
     meta::GroupOptions meta;
     std::uint64_t disk_probe_ms = 1000;  // between two probes of the disk
     bool fit_to_disk = true;  // derive segment, log and reserve sizes from the size of the disk
-    std::uint64_t largest_zeroed_bytes = 64ULL << 20;  // of files that are written in advance
-    std::uint64_t reserve_file_bytes = 0;              // space_reserve.h
-    std::int64_t max_connections = 10'000;             // of S3 clients
+    // of files that are filled with zeros in advance
+    std::uint64_t largest_zeroed_bytes = 64ULL << 20;
+    std::uint64_t reserve_file_bytes = 0;   // space_reserve.h
+    std::int64_t max_connections = 10'000;  // of S3 clients
     std::int64_t console_connections = 256;
     std::size_t body_links = 4096;       // connections of the I/O loops with other nodes, each way
     std::uint64_t descriptor_limit = 0;  // of the process; 0: not known
-    std::uint64_t (*count_descriptors)() = nullptr;    // that it has open; may block
+    std::uint64_t (*count_descriptors)() = nullptr;    // returns how many are open; may block
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()
     // Called once when the node learns that it was removed from its cluster and should stop.
     std::function<void()> on_removed;
@@ -126,7 +131,7 @@ struct Options {
 
 inline constexpr std::string_view kDefaultListen = "127.0.0.1:7946";
 
-// Segment, log and reserve sizes that suit a disk of `total` bytes. Pure.
+// Sets segment, log and reserve sizes that suit a disk of `total_bytes`. Pure.
 void fit_to_disk(Options* options, std::uint64_t total_bytes);
 
 // Returns how much of a disk of this size shards may use, on a node with several disks
@@ -140,8 +145,9 @@ void fit_to_descriptors(Options* options, std::uint64_t most);
 // Sizes the caches for a process that may use `memory_bytes`. Pure.
 void fit_to_memory(Options* options, std::uint64_t memory_bytes);
 
-// Makes a data directory a node of a new cluster: identity, cluster secret, empty stores. May be
-// repeated after an interruption. `keys` is the operating system's, or the simulator's.
+// Makes a data directory a node of a new cluster: it creates the identity, the cluster secret (the
+// key that all members share) and empty stores. May be repeated after an interruption. `keys` is
+// the source of random keys: the operating system's, or the simulator's.
 runtime::Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::KeySource* keys,
                                               Options options);
 
@@ -151,8 +157,9 @@ runtime::Task<Result<Identity>> init_data_dir(runtime::World* control, crypto::K
 runtime::Task<Result<Identity>> join_data_dir(runtime::World* control, crypto::KeySource* keys,
                                               Options options, std::string token);
 
-// Sets or clears the hold that keeps the cluster from raising its format level. Returns the level
-// in the node's format file. Works while the node runs.
+// Sets or clears the hold that keeps the cluster from raising its format level, the version of the
+// stored formats and commands. Returns the level in the node's format file. Works while the node
+// runs.
 runtime::Task<Result<std::uint32_t>> hold_level(runtime::World* control, bool is_held);
 
 class Node {

@@ -5,7 +5,7 @@
 //
 // A recovery is planned first and performed afterwards. Planning contacts the other members, and
 // refuses if a recovery would create a second cluster. It changes nothing, except that it finishes
-// a step that was interrupted.
+// a step that was interrupted. A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <cstdint>
@@ -31,6 +31,7 @@ struct AwaitedMember {
     proto::Node node;
     bool is_voter = false;
     Has has = Has::kNoAnswer;
+    // The last Raft log index that it reports.
     std::uint64_t log_index = 0;
 };
 
@@ -38,6 +39,7 @@ struct RecoveryPlan {
     // What replaces damaged or missing metadata. If nullopt, the present metadata is used.
     std::optional<meta::Rescue> rescue;
     bool sets_aside = false;  // the present content of meta/ is moved aside first
+    // The state from which the recovery continues.
     meta::PastState state;
     std::uint64_t newest_ms = 0;  // the latest cluster time that anybody has seen
     bool is_in_doubt = false;     // this node's metadata was not what the others had
@@ -56,10 +58,10 @@ runtime::Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Optio
 runtime::Task<Result<void>> perform_recovery(runtime::World* control, Options options,
                                              RecoveryPlan plan);
 
-// kPrecondition: this node knows no others that could have the metadata.
+// Fails with kPrecondition if this node knows no others that could have the metadata.
 runtime::Task<Result<void>> check_rejoin(runtime::World* control);
 // Sets the node's metadata aside and keeps its shards. At its next start the node adopts the
-// recovery epoch and the metadata of the other members.
+// metadata of the other members, and their recovery epoch (the period since their last recovery).
 runtime::Task<Result<void>> rejoin(runtime::World* control);
 
 // Shards that garbage collection would remove, but that are kept after a recovery in case newer
@@ -69,10 +71,10 @@ struct KeptShards {
         std::uint64_t shards = 0;
         std::uint64_t bytes = 0;
     };
-    Count unknown;                     // the metadata has no such blob
-    Count misplaced;                   // it expects them on another node
+    Count unknown;                     // the metadata does not know their object or part
+    Count misplaced;                   // the metadata expects them on another node
     std::vector<std::string> awaited;  // names of the members and disks that have not come back
-    bool has_uncounted = false;        // on such a disk
+    bool has_uncounted = false;        // such a disk has shards that were not counted
 };
 runtime::Task<Result<KeptShards>> count_kept_shards(runtime::World* control, Options options);
 // Declares that no newer metadata will be restored, so that these shards may be collected.

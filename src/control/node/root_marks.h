@@ -16,13 +16,14 @@ namespace hamster::node {
 
 class RootMarks {
   public:
-    // Both this and set() derive a key, which takes some dozen milliseconds.
+    // Both this and set() derive a key, which takes some dozen milliseconds. `seeker_rounds` is the
+    // number of PBKDF2 rounds for the key of for_seeker().
     RootMarks(admin::RootCredentials pairs, std::uint32_t seeker_rounds);
     void set(admin::RootCredentials pairs);
 
     [[nodiscard]] const admin::RootKeyPairs* pairs() const { return &pairs_; }
-    // Returns the marks to compare with other members: one for each cluster secret that this node
-    // has.
+    // Returns the marks to compare with other members: one for each cluster secret (the key that
+    // all members share) that this node has.
     [[nodiscard]] std::vector<std::string> for_members(cluster::Secrets* secrets) const;
     // Returns the mark for a caller that is not a member and searches for node `sought` of
     // `cluster`.

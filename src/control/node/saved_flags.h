@@ -19,6 +19,7 @@
 
 namespace hamster::node {
 
+// "Told" is the stored name for the saved flags, here and in `proto::ToldSelf`.
 inline constexpr std::string_view kSavedFlagsFile = "node.told";
 // A marker in meta/. kSavedFlagsFile normally proves that the node has run; this marker says that
 // `join` wrote it instead.
@@ -44,7 +45,7 @@ proto::Node merge_saved_flags(const proto::Node* row, base::LogIndex applied,
 // Whether both have the same name, address, zone and capacity. Pure.
 bool have_same_flags(const proto::Node& a, const proto::Node& b);
 
-// The file of a running node. Control loop.
+// The saved flags of a running node. Use it on the control loop.
 class SavedFlags {
   public:
     explicit SavedFlags(runtime::Disk* disk) : disk_(disk) {}
@@ -52,7 +53,7 @@ class SavedFlags {
     // Reads the file, and returns the node's description as it was before this start.
     runtime::Task<proto::Node> load(base::NodeId node, const cluster::Roster* roster,
                                     meta::Replica* metadata);
-    // The last -host, after load(). Empty: there was none.
+    // Returns the last -host, or an empty string if there was none. Call it after load().
     [[nodiscard]] const std::string& host() const { return saved_.node().host(); }
     // Saves `self` and `host`, the values of this start. `before` is what load() returned. A failed
     // write is an error only if they differ, so that a full disk does not keep a node with

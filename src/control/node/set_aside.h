@@ -3,8 +3,8 @@
 // lost, or when the cluster was recovered without it. The files are moved to meta/set-aside-N,
 // never deleted, and the shards are not touched.
 //
-// These functions run before the stores are opened. "Epoch" is the recovery epoch
-// (cluster/identity/epoch.h).
+// These functions run before the stores are opened. "Epoch" is the recovery epoch: the history of a
+// cluster from one `hamster recover` to the next (cluster/identity/epoch.h).
 #pragma once
 
 #include "base/result.h"

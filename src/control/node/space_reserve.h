@@ -8,7 +8,8 @@
 // nothing and compresses zeros, and btrfs frees a single allocation only as a whole.
 //
 // The class also measures how much a file system quota leaves, so that an exhausted quota counts as
-// a full disk (disk_quota.h). Runs on the control loop.
+// a full disk (disk_quota.h). Runs on the control loop (the node's one event loop for Raft and
+// background work). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,7 @@ class SpaceReserve {
     SpaceReserve(runtime::World* control, jobs::Runner* runner, std::uint64_t bytes,
                  std::uint64_t log_file_bytes);
 
-    // Before the stores are opened.
+    // Releases the space that a start needs. Call it before the stores are opened.
     runtime::Task<void> make_room_to_start();
     // Releases space for another log file. Returns false if there is no reserve, so a retry is
     // useless.

@@ -25,10 +25,11 @@ class StopCheck {
     runtime::Task<void> check();
 
     admin::Backend* node_;
-    std::uint64_t begun_ = 0;  // checks
+    std::uint64_t begun_ = 0;  // the numbers of checks that have begun and ended
     std::uint64_t ended_ = 0;
-    bool is_checking_ = false;  // or waiting for next_at_
-    bool verdict_ = false;      // of the last one
+    bool is_checking_ = false;  // also while it waits for next_at_
+    bool verdict_ = false;      // the result of the last check
+    // The earliest time for the next check.
     runtime::Time next_at_{};
     runtime::Signal has_ended_;
 };

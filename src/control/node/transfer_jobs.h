@@ -1,7 +1,9 @@
-// Registers the background jobs of the transfer module with the job runner: the import from another
-// store, one `replication` job for each replicated bucket and remote, and the jobs that keep a
-// second site in sync. Only the Raft leader runs them. Their progress is stored in the metadata, so
-// a crash or a change of leader loses nothing. Use it on the control loop.
+// Registers the background jobs of the modules importer, replication and sites with the job runner:
+// the import from another store, one `replication` job for each replicated bucket and remote, and
+// the jobs that keep a second site in sync. Only the Raft leader runs them. Their progress is
+// stored in the metadata, so a crash or a change of leader loses nothing. Use it on the control
+// loop (the node's one event loop for Raft and background work). A `World` is the clock, disk,
+// network and random source.
 #pragma once
 
 #include <memory>
@@ -21,6 +23,7 @@ class TransferJobs {
     // Waits for the jobs to end, but not for responses of another store. Call it exactly once, even
     // without start().
     runtime::Task<void> stop() { return group_.stop(); }
+    // Returns a copy of the jobs' context that runs on the control loop, for admin operations.
     [[nodiscard]] const transfer::Context& context_for_admin() const { return on_control_; }
 
   private:

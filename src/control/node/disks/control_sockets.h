@@ -1,7 +1,8 @@
 // Opens the Unix sockets on which the control API listens, through which local `hamster` commands
 // reach the node. The usual socket is in the data directory. A node with several disks also listens
 // on sockets outside of its disks, so that commands still reach it when the disk of -data-dir is
-// dead. Runs on the control loop.
+// dead. Runs on the control loop (the node's one event loop for Raft and background work). A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <map>
@@ -28,13 +29,15 @@ class ControlSockets {
     runtime::Task<void> stop();
 
   private:
+    // Returns the socket addresses that should be open now.
     [[nodiscard]] std::set<std::string> wanted();
+    // One step of the job that follow() starts.
     jobs::Step look();
 
     runtime::World* control_;
     const Options* options_;
     admin::HttpHandler* handler_;
-    std::map<std::string, std::string> spares_;  // socket address by disk path
+    std::map<std::string, std::string> spares_;  // by disk path: its socket outside of the disks
     std::map<std::string, std::unique_ptr<admin::HttpServer>> servers_;  // by address
 };
 

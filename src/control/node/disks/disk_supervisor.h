@@ -4,7 +4,8 @@
 // out of use.
 //
 // It follows disks::DiskSet, which finds the disks and mirrors the metadata on some of them. Runs
-// on the control loop. See docs/internals/disks.md.
+// on the control loop (the node's one event loop for Raft and background work). See
+// docs/internals/disks.md. A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <map>
@@ -25,10 +26,11 @@ namespace hamster::node {
 
 // The supervisor's record of one disk, which persists while the disk goes in and out of use.
 struct SupervisedDisk {
-    // kTried means that a retry is under way. kReadOnly counts as out of use, but its shards are
-    // read.
+    // kOut means out of use. kTried means that a retry is under way. kReadOnly counts as out of
+    // use, but its shards are read.
     enum class State : std::uint8_t { kOpening, kInUse, kClosing, kOut, kTried, kReadOnly };
-    disks::Member member;  // last state in the set; without the drive, so it can be released
+    // its last state in the DiskSet; without the Drive, so that can be closed
+    disks::Member member;
     State state = State::kOut;
     std::shared_ptr<OpenDisk> disk;  // null while kOut, kTried and kReadOnly
     std::shared_ptr<ReadOnlyDisk> read_only;
@@ -41,7 +43,7 @@ struct SupervisedDisk {
 
     [[nodiscard]] bool is_in_use() const { return state == State::kInUse; }
     [[nodiscard]] bool is_out() const { return !is_in_use() && state != State::kOpening; }
-    // "d3 (/mnt/c, /dev/sdc, serial X)"
+    // Describes the disk for people, as in "d3 (/mnt/c, /dev/sdc, serial X)".
     [[nodiscard]] std::string text() const;
 };
 using SupervisedDiskPtr = std::shared_ptr<SupervisedDisk>;
@@ -56,7 +58,7 @@ class DiskSupervisor {
     runtime::Task<void> prepare(base::NodeId node);
     // Fails if no disk opens. It does not wait for slow disks if parity can cover for them.
     runtime::Task<Result<void>> open(meta::Replica* metadata, objects::DataPath* data_path);
-    // After Reconciler::start().
+    // Call it after Reconciler::start().
     void start(reconcile::Reconciler* reconciler);
 
     [[nodiscard]] bool has_started() const { return reconciler_ != nullptr; }
@@ -68,34 +70,39 @@ class DiskSupervisor {
     runtime::Task<void> stop();
 
     // Calls SpaceReserve::make_room_for_log() on `disk`, or with nullopt on each disk that holds
-    // metadata.
+    // metadata. Returns true if the write to the Raft log is worth a retry.
     runtime::Task<bool> make_room(std::optional<base::DiskId> disk);
     // Opens and closes disks to match the present members of the disk set.
     void sync_with_set();
     // Waits until the disk is in use. Fails with the reason if it stays out of use or takes too
     // long.
     runtime::Task<Result<void>> wait_for(SupervisedDiskPtr supervised);
+    // Retries a disk that is out of use without its backoff, and then waits like wait_for().
     runtime::Task<Result<void>> retry_now(SupervisedDiskPtr supervised);
 
     [[nodiscard]] const std::map<std::uint32_t, SupervisedDiskPtr>& all() const {
         return disks_;
-    }  // by number
+    }  // by the number of the disk
     [[nodiscard]] std::vector<SupervisedDiskPtr> in_use() const;
     [[nodiscard]] SupervisedDiskPtr find(const base::DiskId& disk) const;  // may be null
     // Whether the disk has been back in use for long enough to get shards again.
     [[nodiscard]] bool has_passed_probation(const SupervisedDisk& supervised) const;
-    // Whether the drive of the metadata store has been taken out of use.
+    // Whether the disk that holds the metadata store has been taken out of use.
     [[nodiscard]] bool has_lost_store() const;
-    // The number of parity shards of new blobs.
+    // The number of parity shards of new blobs. A blob is the stored bytes of one object or part.
     [[nodiscard]] std::uint32_t parity() const { return parity_; }
+    // Updates parity() from the metadata, and with it the number of disks that mirror the metadata.
     void read_parity();
     [[nodiscard]] const MetadataScrub& metadata_scrub() const { return metadata_scrub_; }
 
   private:
+    // One step of the job that polls the disks.
     jobs::Step look();
     jobs::Step maintain_mirrors();
     void take_out_failed_disks();
+    // Tells `hang_watchdog_` which disk holds the metadata store, and which others are in use.
     void instruct_deputy();
+    // Requests that the node be reopened if its metadata must move, or has had an I/O error.
     void ask_for_reopening();
     void divide_budgets();
     void watch_fast_dir();
@@ -124,14 +131,17 @@ class DiskSupervisor {
     objects::DataPath* data_path_ = nullptr;
     reconcile::Reconciler* reconciler_ = nullptr;
     std::map<std::uint32_t, SupervisedDiskPtr> disks_;
-    std::shared_ptr<runtime::Drive> fast_;  // these three: null without a fast directory
+    // the fast directory (-fast-dir); without one, these three are null
+    std::shared_ptr<runtime::Drive> fast_;
     std::unique_ptr<runtime::World> fast_world_;
     std::unique_ptr<disks::HealthMonitor> fast_watch_;
     std::unique_ptr<runtime::HangWatchdog> hang_watchdog_ = runtime::HangWatchdog::make();
     std::uint32_t parity_ = 0;
+    // The number of disks among which the budgets were last divided.
     std::size_t shared_among_ = 0;
     runtime::Time started_;
     std::vector<base::DiskId> made_;  // disks with a new shard store that the set has yet to record
+    // Lets one task at a time record `made_` in the set.
     runtime::Semaphore one_record_{1};
     MetadataScrub metadata_scrub_;
     runtime::Gate changes_;

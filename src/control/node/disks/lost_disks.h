@@ -1,7 +1,9 @@
 // Offline operations for a stopped node that has too few of its disks to start. Such a node refuses
 // to start because the remaining disks could hold an outdated Raft log and vote. The operator can
 // accept that as a recovery (`hamster recover -lost-disks`), or in a single-node cluster vouch for
-// the remaining disks and replace a missing one (`hamster disk replace`). Runs on the control loop.
+// the remaining disks and replace a missing one (`hamster disk replace`). Runs on the control loop
+// (the node's one event loop for Raft and background work). A disk is a directory that the node
+// stores in, and a `Drive` is the handle of an open one.
 #pragma once
 
 #include <map>
@@ -18,12 +20,14 @@ namespace hamster::node {
 // Whether a start has failed because the remaining disks could be stale.
 bool has_too_few_disks(const Error& error);
 
-// What the remaining disk with the newest label knows.
+// What the remaining disk with the newest label knows. A label is the file by which a node
+// recognizes one of its disks.
 struct RemainingDisks {
     std::shared_ptr<runtime::Drive> drive;
     std::optional<proto::SetRecord> record;       // a node with one directory has none
     std::map<base::NodeId, proto::Node> members;  // empty if it was never in a cluster
     bool has_disk_of_lone_node = false;           // some disk is from before the node had a cluster
+    // The node was isolated to test a clone (Options::is_isolated).
     bool is_isolated = false;
     std::uint64_t last_used_ms = 0;  // a node that writes renews its labels each minute
 };
@@ -43,8 +47,9 @@ struct MissingDisk {
 // help.
 runtime::Task<Result<MissingDisk>> find_missing_disk(Process process, DiskOptions options,
                                                      std::string name);
-// `hamster disk replace` on a node alone. The operator vouches that the node has not run without
-// the remaining disks, so this is no recovery. The next start fills the new disk at `path`.
+// Implements `hamster disk replace` in a single-node cluster. The operator vouches that the node
+// has not run without the remaining disks, so this is no recovery. The next start fills the new
+// disk at `path`.
 runtime::Task<Result<disks::Member>> replace_missing_disk(Process process, DiskOptions options,
                                                           std::uint32_t number, std::string path);
 

@@ -4,7 +4,8 @@
 // works again, and releases disks that were removed from the cluster.
 //
 // Opening and closing the disks is left to the disk supervisor (disk_supervisor.h). Runs on the
-// control loop.
+// control loop (the node's one event loop for Raft and background work). A `World` is the clock,
+// disk, network and random source.
 #pragma once
 
 #include <map>
@@ -29,8 +30,9 @@ class NodeDisks final : public admin::DiskControl {
           made_(control->clock.now()) {}
 
     void start(jobs::Group* group);
-    // Waits until a new single-node cluster has a layout over all its disks; without one it would
-    // store bodies on one disk. Returns kClosed if the node is asked to stop.
+    // Waits until a new single-node cluster has a layout (the map that assigns shards to disks)
+    // over all its disks; without one it would store bodies on one disk. Returns kClosed if the
+    // node is asked to stop.
     runtime::Task<Result<void>> wait_for_first_layout(objects::DataPath* data_path);
     DiskSupervisor& supervisor() { return *supervisor_; }
 
@@ -53,9 +55,11 @@ class NodeDisks final : public admin::DiskControl {
     // Returns this node's row by a linearizable read.
     runtime::Task<Result<proto::Node>> read_self();
     runtime::Task<Result<void>> commit(proto::Command command);
+    // Commits the rows of the disks that are new or have changed.
     runtime::Task<Result<void>> announce();
     runtime::Task<Result<void>> update_state(proto::Disk row);
     runtime::Task<Result<void>> release_disk(SupervisedDiskPtr supervised);
+    // Tells the disk set to keep the metadata's mirrors off disks that are leaving or unhealthy.
     void steer_mirrors(const proto::Node& self);
 
     // node_disks_status.cc

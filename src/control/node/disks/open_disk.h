@@ -1,7 +1,10 @@
 // The resources of one disk while it is in use: its space reserve (node/space_reserve.h), its shard
 // store and its health monitor (disks::HealthMonitor). The disk supervisor creates one each time it
 // takes a disk into use; recovery also uses it to read a disk's shards. Call stop() before
-// destroying it. Runs on the control loop.
+// destroying it. Runs on the control loop (the node's one event loop for Raft and background work).
+//
+// A `World` is the clock, disk, network and random source. A disk is a directory that the node
+// stores in, and a `Drive` is the handle of an open one.
 #pragma once
 
 #include <functional>
@@ -19,7 +22,7 @@ inline constexpr std::string_view kIndexesDir = "index";
 
 class OpenDisk {
   public:
-    // A member without a drive is the disk of `control`. The pointers outlive it.
+    // If `member` has no Drive, the disk of `control` is used. The pointers outlive it.
     OpenDisk(runtime::World* control, jobs::Runner* runner, const Options* options,
              const disks::Member& member);
 
@@ -28,12 +31,15 @@ class OpenDisk {
     void accept_no_loss() { sized_.accept_lost_segments = false; }
     // `stores` is the number of shard stores that share the node's budgets.
     runtime::Task<Result<void>> open_store(std::size_t stores, base::Metrics* metrics);
+    // Creates the health monitor, which watch() returns.
     runtime::Task<void> open_watch(disks::HealthMonitor::Links links, base::Metrics* metrics);
+    // Starts the monitor and the reserve. `log_waits` says whether a full disk blocks the Raft log.
     void start(std::function<bool()> log_waits);
     // Both are idempotent.
     runtime::Task<void> stop_store();
     runtime::Task<void> stop();
 
+    // Makes the shard store leave `bytes` free for the metadata, besides its own reserve.
     void leave_for_metadata(std::uint64_t bytes) {
         store_->keep_free(sized_.reserve_bytes + bytes);
     }
@@ -52,6 +58,7 @@ class OpenDisk {
     const std::shared_ptr<runtime::Drive> drive_;
     std::shared_ptr<runtime::Drive> fast_;
     runtime::World world_;
+    // The options of the shard store, fitted to the size of this disk.
     shards::Options sized_;
     std::unique_ptr<SpaceReserve> reserve_;
     std::unique_ptr<shards::Store> store_;
@@ -62,6 +69,7 @@ class OpenDisk {
 
 // Returns the disks of Options::disks, or the only disk of a node without a disk set.
 std::vector<disks::Member> members_of(const Options& options, const base::NodeId& node);
+// Whether the node's disks have labels, the files by which it recognizes them at any mount point.
 bool has_labels(const Options& options);
 
 }  // namespace hamster::node

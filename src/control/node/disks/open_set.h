@@ -1,6 +1,7 @@
 // Translates a node's disk options into those of disks::DiskSet, which finds and opens its disks.
 // It adds the check for valid checkpoints, which needs the metadata module. Used by `serve` and by
-// the commands that work on the disks of a stopped node.
+// the commands that work on the disks of a stopped node. A `World` is the clock, disk, network and
+// random source.
 #pragma once
 
 #include "disks/disk_set.h"
@@ -8,7 +9,7 @@
 
 namespace hamster::node {
 
-// For DiskSet::open(). `process` outlives the set.
+// Returns the options for DiskSet::open(). `process` outlives the set.
 disks::SetOptions set_options(runtime::World* process, const DiskOptions& options);
 
 }  // namespace hamster::node

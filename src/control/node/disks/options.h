@@ -19,13 +19,16 @@ namespace hamster::node {
 
 struct DiskOptions {
     std::vector<std::string> paths;  // -data-dir, then -disks; absolute
-    std::string fast_dir;            // empty: none
+    std::string fast_dir;  // for the metadata store and the indexes, on an SSD; empty: none
+    // Whether two disks (directories) may lie on one device (the hardware below them).
     bool allows_same_device = false;
     // The I/O timeout. It is longer than a sleeping disk needs to spin up.
     runtime::Micros hangs_after = std::chrono::seconds(20);
     // The first delay before a disk that is out of use is retried. It grows with repeated failures.
     runtime::Micros retry_after = std::chrono::seconds(10);
-    runtime::Micros rebuild_after = std::chrono::minutes(10);  // max(): never by itself
+    // a disk that is out of use for so long is given up; max(): never automatically
+    runtime::Micros rebuild_after = std::chrono::minutes(10);
+    // How often the disk supervisor polls the disks.
     runtime::Micros look_every = std::chrono::milliseconds(250);
     // Maps the path of a disk to the address of an extra control socket outside of all disks. If it
     // is null or returns an empty string, there is none.

@@ -1,7 +1,11 @@
 // Keeps the shards of a disk readable after it has stopped accepting writes, for example because
 // its file system was remounted read-only. Opening a shard store writes to its index, so the store
 // is opened with a temporary copy of the index on another disk, called the host. Used by the disk
-// supervisor, on the control loop. See docs/internals/disks.md#a-read-only-disk.
+// supervisor, on the control loop (the node's one event loop for Raft and background work). See
+// docs/internals/disks.md#a-read-only-disk.
+//
+// A `World` is the clock, disk, network and random source. A disk is a directory that the node
+// stores in, and a `Drive` is the handle of an open one.
 #pragma once
 
 #include <memory>
@@ -13,7 +17,8 @@
 
 namespace hamster::node {
 
-// On the host. Nothing in it is needed after the node has closed.
+// The folder on the host disk that holds the copies. Nothing in it is needed after the node has
+// closed.
 inline constexpr std::string_view kIndexCopiesDir = "index-copies";
 
 class ReadOnlyDisk {
@@ -26,10 +31,10 @@ class ReadOnlyDisk {
 
     runtime::Task<Result<void>> open(base::DiskId id, shards::Options options,
                                      base::Metrics* metrics);
-    // Also after open() has failed.
+    // Call it also after open() has failed.
     runtime::Task<void> close();
 
-    // False: one of the two drives has failed, or the copy of the index is damaged.
+    // Returns false if this disk or the host has failed, or the copy of the index is damaged.
     [[nodiscard]] bool works() const;
     runtime::World* world() { return &world_; }
     [[nodiscard]] runtime::Drive* drive() const { return drive_.get(); }

@@ -7,7 +7,8 @@
 // current feed records each removal after it. If that feed no longer reaches back to the fork,
 // every such version counts as written in the second history, but none is restored to its own key.
 //
-// It only reads, and may block. Use it from one thread at a time.
+// It only reads, and may block. Use it from one thread at a time. A `View` is a read snapshot of
+// the metadata.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +30,8 @@ struct OtherVersion {
     proto::Bucket bucket;
     std::string key;
     proto::Version version;
-    std::string newer;  // the name of the next newer version of its key there; empty: none
+    // the id that clients see of the key's next newer version there; empty: none
+    std::string newer;
 };
 
 struct RestorePlan {
@@ -38,14 +40,15 @@ struct RestorePlan {
         kLock,     // both have the version, and the second history has locked it more strictly
         kInPlace,  // it goes back to its key
         kApart,    // it goes to recovery_bucket_of()
-        // Both have the version, but the second history has rewritten its blob and may have removed
-        // the shards that the current one refers to. If it has, this is treated as kApart.
+        // Both have the version, but the second history has rewritten its blob (its stored bytes)
+        // and may have removed the shards that the current one refers to. If it has, this is
+        // treated as kApart.
         kApartIfLost,
     };
     Kind kind = Kind::kNothing;
     bool extends_retention = false;  // these two for kLock
     bool sets_hold = false;
-    bool is_key_unused = false;  // for kInPlace
+    bool is_key_unused = false;  // for kInPlace: the restore requires that the key has no object
 };
 
 // The name of the bucket for the versions of `bucket` that cannot go back to their keys.
@@ -94,16 +97,17 @@ class HistoryComparison {
     [[nodiscard]] Result<RestorePlan> plan_missing(const meta::View& current,
                                                    const OtherVersion& one,
                                                    const proto::Bucket& bucket) const;
+    // Whether an earlier restore has put the version into recovery_bucket_of().
     [[nodiscard]] Result<bool> was_put_apart(const meta::View& current,
                                              const OtherVersion& one) const;
 
     const meta::View other_;
-    std::set<std::uint64_t> events_;  // their hashes
-    std::uint64_t next_record_ = 0;   // of the current feed
+    std::set<std::uint64_t> events_;  // the hashes of the Events since the fork
+    std::uint64_t next_record_ = 0;   // the next sequence number to read in the current feed
     bool knows_all_events_ = false;
     // The second history has changed or removed a user, key or policy that the current one has.
     bool has_other_rights_ = false;
-    std::optional<meta::VersionEntry> last_;  // of the page before
+    std::optional<meta::VersionEntry> last_;  // the last version of the previous page
 };
 
 }  // namespace hamster::node

@@ -1,7 +1,8 @@
 // One pass over a second history (a diverged copy of the metadata, see histories.h). It loads that
 // metadata into a temporary store, lists what the current metadata lacks (comparison.h) and, on
 // request, restores it (restorer.h). A pass can be repeated, and then finds only what is still
-// missing. Runs on the control loop.
+// missing. Runs on the control loop (the node's one event loop for Raft and background work). A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <optional>
@@ -13,7 +14,7 @@
 
 namespace hamster::node {
 
-// On a disk of the node, while a pass runs.
+// The folder of the temporary store. It exists on a disk of the node while a pass runs.
 inline constexpr std::string_view kHistoryScratchDir = "history.tmp";
 
 // The pointers outlive the pass.
@@ -22,14 +23,15 @@ struct Examination {
     const crypto::SecretRing* secrets = nullptr;
     jobs::Job* job = nullptr;
     runtime::World* scratch = nullptr;               // its disk gets kHistoryScratchDir
-    std::optional<proto::Caller> restores_for = {};  // nullopt: only compare
+    std::optional<proto::Caller> restores_for = {};  // who restores; nullopt: only compare
     std::vector<shards::Store*> former_disks = {};
 };
 
+// The result of a pass.
 struct Findings {
     admin::HistoryReport report;  // only its counts and lists are set
-    bool is_complete = false;     // as in meta::HistoryRows
-    proto::Applied end;           // of its log
+    bool is_complete = false;     // false if damage hides some or all of the history's changes
+    proto::Applied end;           // the end of the history's Raft log
 };
 
 // A version that cannot be restored is no error, but is counted in the report.

@@ -6,7 +6,7 @@
 // This class finds such copies, compares each with the metadata in use, and records those with
 // changes of their own in the cluster's metadata, so that all nodes keep their shards. One job does
 // this and also the operator's restores and discards, so passes never overlap. Runs on the control
-// loop.
+// loop (the node's one event loop for Raft and background work).
 #pragma once
 
 #include <list>
@@ -47,28 +47,33 @@ class Histories final : public admin::HistoryControl {
     };
     struct History {
         std::string disk_id;  // as in proto::SecondHistory
-        std::string dir;      // on that disk; empty: not known, or marked as settled
+        std::string dir;      // its folder on that disk; empty: not known, or settled (locations.h)
         admin::HistoryReport report = {};
         std::optional<Source> source = {};
         proto::Applied end = {};
         bool has_nothing = false;  // no changes of its own, so it is not shown
+        // Its disk is newer than those in use, so the node must be restarted before a restore.
         bool needs_restart = false;
         std::uint32_t failures = 0;
         runtime::Time due{INT64_MIN};  // of the next comparison
 
         [[nodiscard]] bool is_open() const { return !has_nothing && !report.is_settled(); }
     };
+    // An operator's request to restore or discard.
     struct Order {
         admin::ResolveRequest request;
         proto::Caller caller;
     };
 
     jobs::Step step(jobs::Job* job);
+    // Reads the histories that this node has recorded in the metadata earlier.
     runtime::Task<Result<void>> recall();
     [[nodiscard]] std::vector<disks::Member> disks_in_use() const;
     [[nodiscard]] bool have_disks_changed() const;
     runtime::Task<std::vector<disks::FormerDisk>> find_former_disks();
+    // Searches the disks in use, and the `former` ones, for histories.
     runtime::Task<void> survey(std::vector<disks::FormerDisk> former);
+    // Returns false if the disk cannot be listed.
     runtime::Task<bool> survey_disk(base::DiskId id, std::shared_ptr<runtime::Drive> drive);
     void note_found(std::string_view disk_id, std::string_view root, Source source);
     void note_absences(const std::set<std::string>& listed_disks);
@@ -79,6 +84,7 @@ class Histories final : public admin::HistoryControl {
     runtime::Task<void> examine(Examination how, History* history);
     [[nodiscard]] bool may_have_diverged(const History& history) const;
     static runtime::Task<void> settle(History* history);
+    // Records this node's open histories in the metadata.
     runtime::Task<Result<void>> announce();
     [[nodiscard]] std::vector<admin::HistoryNotice> notices_of_others() const;
     [[nodiscard]] runtime::Time now() const { return node_->control->clock.now(); }
@@ -91,11 +97,12 @@ class Histories final : public admin::HistoryControl {
     std::optional<Order> order_;
     bool has_recalled_ = false;
     bool has_searched_ = false;
-    // The drives that the last survey has listed; nullopt: it has failed, or there was none.
+    // The disks that the last survey() has listed; nullopt if it has failed, or there was none.
     std::optional<std::vector<std::weak_ptr<runtime::Drive>>> surveyed_;
     std::vector<std::string> mount_points_;  // at the last search of the machine
     std::set<std::string> known_paths_;      // of disks on which histories were found
     runtime::Time next_search_{INT64_MIN};
+    // The number of histories on other members, at the last step.
     std::size_t count_elsewhere_ = 0;
     std::string announced_;  // this node's entries in the row, serialized
 };

@@ -1,6 +1,7 @@
 // Locates second histories (diverged copies of the metadata, see histories.h) in the set-aside-N
 // folders of a disk. A history that needs no more attention is "settled": it gets a marker file,
-// and later searches skip it. Runs on the control loop.
+// and later searches skip it. Runs on the control loop (the node's one event loop for Raft and
+// background work).
 #pragma once
 
 #include <string>
@@ -10,12 +11,15 @@
 
 namespace hamster::node {
 
-// In the folder of a history that has nothing of its own, was restored, or was discarded.
+// The marker file. It is put into the folder of a history that has no changes of its own, was
+// restored, or was discarded.
 inline constexpr std::string_view kSettledFile = "settled";
 
 struct HistoryLocation {
     meta::HistoryFiles files;
-    std::string secrets;  // the folder of its cluster secret with a slash, or empty for the top
+    // the folder of its cluster secret (the key that all members share), with a slash; empty for
+    // the top of the disk
+    std::string secrets;
 };
 
 // Returns the unsettled histories below `meta/`, which a member set aside when it rejoined.
