@@ -89,7 +89,8 @@ struct GroupOptions {
     std::uint64_t wal_file_bytes = 64ULL << 20;
     std::uint64_t keep_log_bytes = 1ULL << 30;  // at most, for nodes that are behind
     kv::Options store;
-    // A store of this size goes into checkpoints and snapshots as table files, not row by row.
+    // A store of at least this size goes into checkpoints and snapshots as RocksDB table files, not
+    // row by row.
     std::uint64_t tables_from_bytes = 16ULL << 20;
     base::ClusterId cluster{};  // metadata of another cluster is refused; zero: not checked
     // This node's id. Zero, for a sole voter only: the id that it first voted for, or a new one.
@@ -98,7 +99,8 @@ struct GroupOptions {
     // replicated yet. If this is false, a group that names no members has this node as its sole
     // voter.
     bool is_newcomer = false;
-    base::LogIndex floor{};         // it does not vote until its log has this entry: raft/core.h
+    // This node does not vote until its log has this entry (raft::Core::set_floor()).
+    base::LogIndex floor{};
     PeerTransport* wire = nullptr;  // to the other nodes; null: there are none
     runtime::Micros raft_tick{50'000};
     std::uint32_t level = kLevel;  // the highest format level that this node supports
@@ -111,11 +113,14 @@ struct GroupOptions {
     std::function<std::uint64_t()> copy_mark = {};
 };
 
-// Opens (or founds, when `found` is not null and the directory is empty) the group under `dir`:
-// recovers the log, replays what the store has not flushed. On the control loop, which the group
-// belongs to; `control` and `metrics` outlive it.
-// Errors: kNotFound when there is nothing to open and nothing to found, kInvalid when it is another
-// cluster's; kCorrupt, kUnsupported. Each says what to do, and comes before anything is applied.
+// Opens the group under `dir`: recovers the log, and replays what the store has not flushed. If the
+// directory is empty and `found` is not null, it creates ("founds") a new cluster with that
+// identity. Call it on the control loop, which the group belongs to. `control` is that loop's
+// clock, disk, network and random source; it and `metrics` must outlive the group.
+//
+// Fails with kNotFound if there is nothing to open and nothing to found, with kInvalid if the
+// metadata is another cluster's, with kCorrupt if it is damaged, and with kUnsupported if a later
+// release wrote it. Each error says what to do, and comes before anything is applied.
 runtime::Task<Result<std::unique_ptr<Replica>>> open_group(runtime::World* control, std::string dir,
                                                            GroupOptions options,
                                                            const proto::ClusterInfo* found,

@@ -35,16 +35,17 @@ struct EntryPosition {
 Result<proto::Answer> apply(WriteBuffer& staging, const EntryPosition& mark,
                             const proto::Command& command);
 
-// The same for a log entry of any kind: a command, a membership change or a no-op. An unreadable
-// payload is a CONTRADICTION. `look` is called with the command first. kUnsupported: the entry has
-// a format level that this replica does not know. Nothing is staged then, the replica must stop
-// before the entry, and the error says which release can continue.
+// Like apply(), for a log entry of any kind: a command, a membership change or a no-op. An
+// unreadable payload is a CONTRADICTION. `look`, if set, is called with the decoded command before
+// it is applied. Fails with kUnsupported if the entry has a format level that this replica does not
+// know. Nothing is staged then, the replica must stop before the entry, and the error says which
+// release can continue.
 Result<proto::Answer> apply_entry(WriteBuffer& staging, const proto::Entry& entry,
                                   const std::function<void(proto::Command&)>& look = {});
 // Whether this build knows the kind of the command.
 bool is_known(const proto::Command& command);
 
-// The bytes of a log entry's payload. kCorrupt when they are no command at all.
+// Parses the payload of a log entry. Fails with kCorrupt if it is not a command.
 Result<proto::Command> decode_command(base::Bytes payload);
 
 // Returns the store's record of its last applied entry; all zero in a new store.

@@ -1,6 +1,6 @@
 // Applies the commands that add disks to a cluster member, change their state and remove them, and
-// validates the disks that a node reports. The disks of a member are listed in its row of the
-// metadata. Private to apply, the Raft state machine.
+// validates the disks that a node reports. A disk is a directory that a node stores in. The disks
+// of a member are listed in its row of the metadata. Private to apply, the Raft state machine.
 //
 // Invariants: a member has at least one disk; no two disks have the same id; a disk never changes
 // its node or its number; a number is never reused.
@@ -23,7 +23,7 @@ namespace hamster::meta {
 std::size_t count_staying_disks(std::span<const proto::Node> members);
 // The word for disks in an error message: "nodes" while no member lists disks.
 const char* word_for_disks(std::span<const proto::Node> members);
-// Whether a shard may be on one of them according to the layout.
+// Whether the layout, the map of shard positions to disks, may have a shard on one of `disks`.
 Result<bool> is_in_layout(const Txn& txn, std::span<const proto::Disk> disks);
 
 // The row of a new member, with the disks that it has brought: sorted, and all active.

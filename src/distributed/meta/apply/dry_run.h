@@ -1,7 +1,7 @@
-// A dry run of metadata commands: applies them to a view with the real state machine, but keeps
-// their changes in memory, where they vanish with this object. So a series of changes can be
-// validated as a whole before the first one is proposed. Use it from one thread. It blocks, so do
-// not use it on an event loop.
+// A dry run of metadata commands: applies them to a view (a read snapshot of the metadata) with the
+// real state machine, but keeps their changes in memory, where they vanish with this object. So a
+// series of changes can be validated as a whole before the first one is proposed. Use it from one
+// thread. It blocks, so do not use it on an event loop.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,8 @@ class DryRun {
   public:
     DryRun(View start, std::uint64_t stamp_ms);
 
-    // Returns what the cluster would. kUnsupported: the cluster's format level is too low.
+    // Returns the answer that the cluster would give. Fails with kUnsupported if the cluster's
+    // format level is too low for the command.
     Result<proto::Answer> apply(proto::Command command);
     // Unlike other views, it shows later commands too, and cannot be read backwards.
     [[nodiscard]] View view() const { return View(store_->snapshot()); }

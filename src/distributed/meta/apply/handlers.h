@@ -81,7 +81,8 @@ Result<void> end_upload(Txn& txn, const proto::Upload& upload, std::span<const p
 Result<void> remember_finished(Txn& txn, const base::UploadId& upload,
                                proto::FinishedUpload finished);
 Result<void> remember_aborted(Txn& txn, const proto::Upload& upload);
-// nullopt: there is none. kContradiction when its row is another upload's.
+// Returns nullopt if there is no such upload. Fails with kContradiction (inconsistent rows) if its
+// row describes another upload.
 Result<std::optional<proto::Upload>> load_upload(const Txn& txn, const base::BucketId& bucket,
                                                  const std::string& key, const base::UploadId& id);
 Result<std::vector<proto::Part>> load_parts(const Txn& txn, const base::UploadId& upload,
@@ -101,7 +102,9 @@ CommandResult apply_put_back(Txn& txn, const proto::PutBack& command);
 CommandResult apply_found_blob(Txn& txn, const proto::FoundBlob& command);
 
 // apply_rotation.cc
-CommandResult apply_rotation(Txn& txn, const proto::Command& command);  // one of three
+// Handles BeginRotation, AdvanceRotation and ResealSecrets, which replace the cluster secret or the
+// CA.
+CommandResult apply_rotation(Txn& txn, const proto::Command& command);
 
 // apply_level.cc
 CommandResult apply_raise_level(Txn& txn, const proto::RaiseLevel& command);
@@ -133,7 +136,8 @@ Result<std::optional<proto::Answer>> judge_release(const Txn& txn, const proto::
 // Refuses a new member that is malformed or of too old a release, whose name is taken, or that is
 // one too many.
 Result<std::optional<proto::Answer>> check_new_member(const Txn& txn, const proto::Node& node);
-// nullopt: there is none of this id. kContradiction when its row is another node's.
+// Returns nullopt if no member has this id. Fails with kContradiction if its row describes another
+// node.
 Result<std::optional<proto::Node>> load_member(const Txn& txn, const base::NodeId& id);
 // Takes over what a member says about itself: name, host, zone, capacity, addresses, version.
 CommandResult update_member(Txn& txn, proto::Node member, const proto::Node& said);

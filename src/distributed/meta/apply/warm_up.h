@@ -10,8 +10,9 @@
 
 namespace hamster::meta {
 
-// Applies `entry` as if it came right after `rows`, and drops all changes. It blocks; any thread.
-// Errors as apply_entry()'s, which will meet them too.
+// Applies `entry` as if it came right after `rows`, and drops all changes. `level` is the highest
+// format level that the replica knows. It blocks, and may run on any thread. It fails as
+// apply_entry() does, which will meet the same error.
 Result<void> warm_up(std::shared_ptr<const kv::Snapshot> rows, std::uint32_t level,
                      proto::Entry entry);
 

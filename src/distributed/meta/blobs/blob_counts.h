@@ -1,7 +1,8 @@
 // Maintains the replicated counts of blobs (stored object bodies), live and garbage: by geometry (k
 // data and m parity shards), and by holder. A holder is the node with the only shard of a blob that
-// is not placed by the layout. A blob whose loss is accepted is not counted. Private to apply, the
-// Raft state machine.
+// is not placed by the layout, the map of shard positions to disks. A blob is garbage once nothing
+// refers to it. A blob whose loss is accepted is not counted. Private to apply, the Raft state
+// machine.
 //
 // The counts by geometry are complete once the layout has a row. A store without that row is
 // counted in small steps, in key order. One row records the progress, and blobs up to there are
@@ -28,7 +29,8 @@ Result<void> uncount_blob(Txn& txn, const BlobId& id, const proto::Blob& blob);
 Result<void> drop_held(Txn& txn, const proto::Blob& blob);
 
 // Counts the existing blobs by holder, once, when the row `Trust` is written. Until then nothing is
-// counted by holder: a blob that names none belongs to the founding node, which is not known yet.
+// counted by holder: a blob that names none belongs to `founder`, the node that created the
+// cluster, which only that row records.
 Result<void> count_all_blobs_held(Txn& txn, const NodeId& founder);
 
 using GeometryCounts = std::map<Geometry, proto::GeometryCount>;

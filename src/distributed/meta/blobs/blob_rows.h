@@ -17,12 +17,14 @@
 namespace hamster::meta {
 
 // Returns the live blob that parts refer to as `named`: under that id, or through its alias. The
-// new id of a re-encoded blob is not such a name, and gives nullopt. May fail with kContradiction.
+// new id of a re-encoded blob is not such a name, and gives nullopt. Fails with kContradiction if
+// the rows are inconsistent.
 Result<std::optional<BlobEntry>> find_live(const Txn& txn, const BlobId& named);
 // Whether the id is taken: by a live blob, by garbage, or as the alias of a re-encoded blob.
 Result<bool> is_blob_id_taken(const Txn& txn, const BlobId& id);
-// Returns the node with the only shard of a blob that is not placed by the layout. nullopt stands
-// for the founding node, while the cluster has not recorded one yet.
+// Returns the holder: the node with the only shard of a blob that is not placed by the layout, the
+// map of shard positions (slots) to disks. nullopt stands for the node that created the cluster,
+// while the metadata has not recorded it yet.
 Result<std::optional<NodeId>> holder_of(const Txn& txn, const proto::Blob& blob);
 
 // Adds a new live blob.

@@ -1,6 +1,6 @@
 // The state machine's checks and reference counts for master keys, which wrap ("seal") the data
 // keys of encrypted object bodies. Each version of a master key counts the live bodies that need
-// it, and is dropped only when there are none. Private to apply.
+// it, and is dropped only when there are none. Private to apply, the Raft state machine.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // Validates a new blob, the stored bytes of one object or part, when a command commits it. Its
 // shards were written before the command was proposed, so they may be too old, or lie where the
-// layout no longer puts them. A blob gets its row in the metadata only after it has passed this
-// check. Private to apply, the Raft state machine.
+// layout (the map of shard positions to disks) no longer puts them. A blob gets its row in the
+// metadata only after it has passed this check. Private to apply, the Raft state machine.
 #pragma once
 
 #include <optional>

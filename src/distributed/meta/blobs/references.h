@@ -18,13 +18,13 @@ using Parts = google::protobuf::RepeatedPtrField<proto::Part>;
 using NewBlobs = google::protobuf::RepeatedPtrField<proto::NewBlob>;
 using BlobIds = google::protobuf::RepeatedPtrField<std::string>;
 
-// Adds one reference for each part that names a blob. Every blob named must be new (see
-// new_blob.h) or shared (live now); every blob given must be named. nullopt when done, else the
-// refusal.
+// Adds one reference for each part that names a blob. Every blob named must be in `new_blobs` (see
+// new_blob.h) or in `shared_blobs` (live already), and every blob in these must be named. Returns
+// nullopt on success, else the refusal.
 Result<std::optional<proto::Answer>> take_references(Txn& txn, const Parts& parts,
                                                      const NewBlobs& new_blobs,
                                                      const BlobIds& shared_blobs);
-// One reference less for the blob of `part`, if it has one.
+// Removes one reference from the blob of `part`, if it has one.
 Result<void> drop_reference(Txn& txn, const proto::Part& part);
 
 CommandResult apply_drop_garbage(Txn& txn, const proto::DropGarbage& command);

@@ -1,6 +1,6 @@
 // Reads and writes the rows of a bucket, and keeps its counters of objects, versions, uploads and
-// bytes. A count that would leave its range gives kContradiction. Private to apply, the Raft state
-// machine.
+// bytes. A count that would leave its range gives kContradiction, the error for inconsistent rows.
+// Private to apply, the Raft state machine.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,8 @@
 
 namespace hamster::meta {
 
-// The row that every command on a bucket reads and writes; absent: no such bucket.
+// Loads the row that every command on a bucket reads and writes. Returns nullopt if there is no
+// such bucket.
 Result<std::optional<proto::BucketCounters>> load_counters(const Txn& txn,
                                                            const base::BucketId& bucket);
 // Stores the counters and updates the owner's usage. For what a client adds, use

@@ -15,7 +15,8 @@
 
 namespace hamster::meta {
 
-// Returns the bucket's lifecycle rules; kContradiction if it has none.
+// Returns the bucket's lifecycle rules. Fails with kContradiction (inconsistent rows) if it has
+// none.
 Result<proto::Lifecycle> load_lifecycle(const Txn& txn, const BucketId& bucket);
 
 void schedule_expiry_check(Txn& txn, const DueRow& due);

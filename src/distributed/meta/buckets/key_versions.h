@@ -34,17 +34,17 @@ class KeyVersions {
     // fields of its listing row. Null if there is none, or it is a delete marker. Valid until the
     // first change.
     [[nodiscard]] const proto::Version* present() const;
-    // Its id; nullopt: as above.
+    // Returns the id of present(); nullopt if that is null.
     [[nodiscard]] std::optional<VersionId> present_id() const;
     // The newest version or marker, as it was before this command.
     [[nodiscard]] Result<std::optional<proto::Version>> newest() const;
 
     // Adds a new version, whose blob references were already taken. Returns the answer of a PUT.
     CommandResult add(proto::Version version);
-    // The same for a version from another store, at the sort position `place`: it need not be the
-    // newest. It has its origin and its date already, and gets no default retention. A null version
-    // replaces the existing one. `is_current`: it is the current version in that store, so the
-    // expiration of an older one here must not hide it.
+    // Like add(), for a version from another store, at the sort position `place`: it need not be
+    // the newest. It has its origin and its date already, and gets no default retention. A null
+    // version replaces the existing one. `is_current`: it is the current version in that store, so
+    // the expiration of an older one here must not hide it.
     CommandResult insert(proto::Version version, const VersionId& place, bool is_current);
     // Moves a version to a free, higher sort position. It keeps all that clients see of it: id,
     // date, bytes and locks. `top` is the newest version so far, and must be another one.
@@ -53,9 +53,9 @@ class KeyVersions {
     // A DELETE without a version id: removes the object, or adds a delete marker with this owner.
     CommandResult hide(const std::string& owner, bool is_of_lifecycle = false);
     // Deletes this version permanently, unless it is locked. The one below it may become the
-    // newest. `bypasses` is as for is_locked().
+    // newest. `bypasses` says that the caller may bypass GOVERNANCE mode, and has requested that.
     CommandResult remove(const VersionId& id, const proto::Version& version, bool bypasses);
-    // The same for a noncurrent version that is not locked.
+    // Permanently deletes a noncurrent version that is not locked.
     Result<void> drop_noncurrent(const proto::Version& version);
 
   private:
@@ -74,8 +74,9 @@ class KeyVersions {
     Result<void> drop(const VersionId& id, const proto::Version& version, bool bypasses);
     // Like drop(), without a feed record: that of the replacing version reports the removal.
     Result<void> erase(const VersionId& id, const proto::Version& version, bool bypasses);
-    // The newest one that is left without `but`.
+    // Returns the newest version other than `but`; nullopt if there is none.
     Result<std::optional<proto::Version>> newest_without(const VersionId& but) const;
+    // Updates the listing row and the bucket's count of objects for this newest version.
     Result<void> show(const std::optional<proto::Version>& newest);
     // Tells the key's unfinished uploads that its object was replaced or deleted.
     Result<void> notify_uploads();
@@ -90,7 +91,9 @@ class KeyVersions {
     const std::string* key_;
     proto::BucketCounters* counters_;
     std::optional<proto::Version> null_;
-    std::optional<proto::Version> shown_;  // unless it is the null version
+    // the version in the listing row, unless it is the null one
+    std::optional<proto::Version> shown_;
+    // Whether present() was not null at load().
     bool was_present_ = false;
 };
 

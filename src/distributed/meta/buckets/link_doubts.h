@@ -15,8 +15,9 @@
 namespace hamster::meta {
 
 // Called before `gone`, the newest version of a key, is deleted in a bucket that has_replication.
-// Adds a doubt to each link that may diverge. If the link leads to a second site that tracks which
-// version is current, `next` is queued for it instead.
+// Adds a doubt to each link that may diverge. If the link leads to a second site (the cluster's
+// read-only replica) that tracks which version is current, `next`, the version that becomes the
+// newest, is queued for it instead.
 Result<void> flag_link_divergence(Txn& txn, const BucketId& bucket, const std::string& key,
                                   const proto::Version& gone,
                                   const std::optional<proto::Version>& next);

@@ -1,6 +1,6 @@
-// Replaces the ACL of one version. Clients do that by a command. The second site of a pairing does
-// it too, for a change that its first site has sent (transfer/from_site.h). Private to apply, the
-// Raft state machine.
+// Replaces the ACL of one version. Clients do that by a command. A second site (the read-only
+// replica of another cluster) does it too, for a change that it has received from that cluster
+// (transfer/from_site.h). Private to apply, the Raft state machine.
 #pragma once
 
 #include "meta/txn/command_result.h"

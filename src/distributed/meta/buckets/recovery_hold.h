@@ -1,6 +1,7 @@
-// Applies the hold that a recovery to older metadata puts on buckets with object lock
-// (schema/held_buckets.h), and the operator's command that releases a bucket from it. Private to
-// apply, the Raft state machine.
+// Applies the hold that a recovery to older metadata puts on buckets with object lock: none of
+// their versions may be removed, since locks may have been lost (schema/held_buckets.h). Also
+// applies the operator's command that releases a bucket from the hold. Private to apply, the Raft
+// state machine.
 #pragma once
 
 #include "meta/txn/command_result.h"

@@ -15,7 +15,8 @@
 
 namespace hamster::meta {
 
-// Returns the rules of a bucket that has_replication. kContradiction if there are none.
+// Returns the rules of a bucket that has_replication. Fails with kContradiction (inconsistent rows)
+// if there are none.
 Result<proto::Replication> load_replication(const Txn& txn, const BucketId& bucket);
 
 // The next four are for buckets that has_replication. An unreadable row never blocks a client's
@@ -25,8 +26,8 @@ Result<void> enqueue_new_version(Txn& txn, const BucketId& bucket, const std::st
 // Queues a version whose tags or locks have changed. The caller stores the version.
 Result<void> enqueue_change(Txn& txn, const BucketId& bucket, const std::string& key,
                             proto::Version* version);
-// Queues a change that only a second site receives: that of an ACL, or of a version that is itself
-// a replica.
+// Queues a change that only a second site (the cluster's read-only replica) receives: that of an
+// ACL, or of a version that is itself a replica.
 Result<void> enqueue_for_site(Txn& txn, const BucketId& bucket, const std::string& key,
                               const proto::Version& version);
 // Removes a version that is being deleted from the queues.
@@ -36,7 +37,8 @@ Result<void> dequeue_version(Txn& txn, const BucketId& bucket, const std::string
 // Lifecycle rules use the next two, because they must not expire a version that is pending.
 Result<bool> is_still_pending(const Txn& txn, const BucketId& bucket, const std::string& key,
                               const proto::Version& version);
-// While a link is still scanning the bucket, it is not known yet which versions are pending.
+// Whether a link is still scanning ("sweeping") the bucket. Until it has finished, it is not known
+// which versions are pending.
 Result<bool> is_being_swept(const Txn& txn, const BucketId& bucket,
                             const proto::BucketCounters& counters);
 
@@ -49,6 +51,7 @@ class ReplicationQueue {
     // Queues the version to be sent, or to be sent again.
     Result<void> enqueue(const std::string& key, const proto::Version& version);
     // Puts the entry at the end of its queue: that of the waiting or that of the failed versions.
+    // `place` is the version's sort position among those of its key.
     void put(const std::string& key, const std::string& place, proto::Owed owed);
     Result<void> erase(const std::string& key, const std::string& place, const proto::Owed& owed);
 

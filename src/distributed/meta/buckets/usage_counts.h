@@ -48,12 +48,13 @@ Result<void> unlock_bytes(Txn& txn, const std::string& row);
 
 // From now on the bucket counts for its owner. The caller stores the counters.
 void begin_usage(proto::BucketCounters& counters, const std::string& owner);
-// The same for a bucket from before format level 8, unless that is done. It reads no version.
+// Calls begin_usage() for a bucket from before format level 8, unless that is done. It reads no
+// version.
 Result<void> adopt_bucket(Txn& txn, const BucketId& bucket, proto::BucketCounters& counters);
 
 struct Recounted {
     UsageAmount growth;  // of the bucket, and so of its owner
-    proto::Usage owner;  // before that
+    proto::Usage owner;  // the owner's usage before that growth
 };
 // Puts the counters (null: erases them), and changes the owner's row by as much as they change.
 Result<Recounted> replace_counters(Txn& txn, const BucketId& bucket,

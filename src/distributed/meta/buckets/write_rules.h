@@ -16,8 +16,9 @@ Result<std::optional<proto::Answer>> judge_retention(const Txn& txn,
 // The refusal of a key that no request could name (view/slashed_keys.h). It reads a row only if the
 // key begins with a slash.
 Result<std::optional<proto::Answer>> judge_new_key(const Txn& txn, std::string_view key);
-// Refuses the store's first default retention while lock time is far ahead of the clocks, as after
-// a founding with a wrong clock. Once that lock exists, ResetDates could not help any more.
+// Refuses the store's first default retention while lock time (the clock by which object locks
+// expire) is far ahead of the nodes' clocks, as after the cluster was created with a wrong clock.
+// Once that lock exists, the command ResetDates could not help any more.
 Result<std::optional<proto::Answer>> judge_first_lock(const Txn& txn,
                                                       const proto::BucketCounters& counters);
 // Whether a bucket with object lock has a version. It reads a row of each bucket, so it is called

@@ -5,7 +5,8 @@
 // When the replica starts or installs a snapshot, it loads the saved counts (census_rows.h), and
 // scans the blobs of the other partitions. From then on apply reports every blob row that it
 // changes. Invariant: for a partition that is counted, counts() is what a recount of
-// Replica::here() would give. Runs on the control loop, the thread that runs Raft.
+// Replica::here() would give. Runs on the control loop, the thread that runs Raft. A `View` is a
+// read snapshot of the metadata.
 #pragma once
 
 #include <array>
@@ -32,13 +33,13 @@ inline constexpr std::array<std::uint64_t, 4> kSizeClasses{1, (128 << 10) + 1, (
                                                            (512 << 10) + 1};
 
 // Blobs of one partition and one kind have their shards on the same nodes, and a re-encoding is for
-// all of them or for none.
+// all of them or for none. Each has `k` data shards and `m` parity shards.
 struct BlobKind {
     std::uint32_t k = 0;
     std::uint32_t m = 0;
-    std::uint64_t missing = 0;  // bit i: slot i was never written
-    // For a blob outside the layout: the node with its only shard. Zeros mean the node that founded
-    // the cluster.
+    std::uint64_t missing = 0;  // bit i: the shard at position i was never written
+    // For a blob outside the layout (the map of shard positions to disks): the node with its only
+    // shard. Zeros mean the node that created the cluster.
     std::optional<base::NodeId> holder{};
     std::uint8_t size_class = 0;
     bool is_encrypted = false;
@@ -67,7 +68,8 @@ std::optional<BlobCount> count_of(const base::BlobId& id, const proto::Blob& blo
 proto::Blob example_of(const BlobKind& kind);
 void add_count(const BlobCount& count, std::vector<BlobCount>* partition);
 void subtract_count(const BlobCount& count, std::vector<BlobCount>* partition);
-// The row of a live blob changes; nullopt: it is absent.
+// Updates the counts of `partition` for a change of a live blob's row from `before` to `after`.
+// nullopt stands for an absent row.
 void count_change(const base::BlobId& id, const std::optional<std::string>& before,
                   const std::optional<std::string>& after, std::vector<BlobCount>* partition);
 
@@ -95,7 +97,8 @@ class BlobCensus {
     runtime::Task<Result<bool>> recount(runtime::BlockingPool* pool, View now,
                                         std::uint16_t partition, std::function<bool()> go_on);
     // Saves the counts of the large partitions, once is_complete() and the format level allows it.
-    // `store` must be as `now` above. Returns how many blobs the new rows count.
+    // `store` must show every change given to note_change(), and no other. Returns how many blobs
+    // the new rows count.
     Result<std::uint64_t> save(kv::Store* store);
 
     [[nodiscard]] bool is_counted(std::uint16_t partition) const { return partition < counted_; }

@@ -21,7 +21,8 @@ namespace hamster::meta {
 // Whether the row with this key is part of the checksum.
 bool is_counted(std::string_view row);
 std::uint64_t sum_of_row(std::string_view row, std::string_view value);
-// Reads everything. kUnavailable when `is_over` becomes true meanwhile.
+// Computes the checksum by reading all rows. Fails with kUnavailable if `is_over` becomes true
+// meanwhile.
 Result<std::uint64_t> sum_of_rows(const kv::Snapshot& rows, const std::atomic<bool>& is_over);
 
 // Whether the stored checksum covers all rows: no older release, which does not maintain it, has
@@ -32,6 +33,7 @@ bool is_summed(const proto::Applied& state);
 class ChecksumHistory {
   public:
     void note(base::LogIndex index, std::uint64_t sum);
+    // Returns the checksum after the entry `index`; nullopt if it is not among those kept.
     [[nodiscard]] std::optional<std::uint64_t> after(base::LogIndex index) const;
     void clear() { sums_.clear(); }
 

@@ -25,7 +25,7 @@ Result<void> append_records(Txn& txn, const proto::Command& command);
 
 CommandResult apply_trim_feed(Txn& txn);
 
-// nullopt: there is no feed yet.
+// Returns the row that describes both ends of the feed; nullopt if there is no feed yet.
 Result<std::optional<proto::FeedHead>> load_feed_head(Txn& txn);
 
 // Loads a row that the caller can do without. Returns nullopt if it is absent or unreadable; the

@@ -8,7 +8,7 @@
 
 namespace hamster::meta {
 
-// Before the command is applied; a refusal drops the record. Errors are those of the store.
+// Called before the command is applied; a refusal drops the record. Errors are those of the store.
 Result<void> record_command(Txn& txn, const proto::Command& command);
 
 }  // namespace hamster::meta

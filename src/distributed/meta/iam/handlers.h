@@ -23,7 +23,7 @@ CommandResult next_access_revision(Txn& txn);
 CommandResult apply_put_user(Txn& txn, const proto::PutUser& command);
 CommandResult apply_delete_user(Txn& txn, const proto::DeleteUser& command);
 CommandResult apply_erase_user(Txn& txn, const proto::ChangeAccess::EraseUser& command);
-// `value`: of the row, which may be unreadable.
+// Removes an access key. `value` is the value of its `row`, and may be unreadable.
 Result<void> erase_credential(Txn& txn, const std::string& row, const std::string& value);
 CommandResult apply_put_credential(Txn& txn, const proto::PutCredential& command);
 CommandResult apply_delete_credential(Txn& txn, const proto::DeleteCredential& command);

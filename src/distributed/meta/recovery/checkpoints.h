@@ -4,9 +4,10 @@
 // file loses nothing. Until it has two, a new node keeps its whole log.
 //
 // A checkpoint is named <log index, 20 digits>.checkpoint. That of a large store names copies of
-// table files, which form its "side". It reuses the copies of the checkpoint that it replaces, and
-// never those of the one that stays. Any other file in their directory is one that is still being
-// written. Runs on the control loop (the node's Raft thread).
+// RocksDB table files. The copies form two sets ("sides"), and a checkpoint uses one of them: it
+// reuses the copies of the checkpoint that it replaces, and never those of the one that stays. Any
+// other file in their directory is one that is still being written. Runs on the control loop (the
+// node's Raft thread). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <atomic>
@@ -45,6 +46,8 @@ runtime::Task<void> note_damaged_copies(runtime::Disk* disk, std::string checkpo
 // Whether the log continues from a checkpoint at the entry `at`.
 runtime::Task<bool> log_continues_from(raft::Log* log, raft::Tail at);
 
+// Whether the last checkpoint must be kept even on a full disk, because the store may be lost while
+// the log is not.
 inline bool are_vital(const CheckpointOptions& options) {
     return !options.dir.empty() && options.are_vital && options.are_vital();
 }
@@ -68,9 +71,9 @@ class Checkpoints {
     void make_due() { is_asked_for_ = true; }
     // Returns when none is being made, or *is_over is set.
     runtime::Task<void> wait_until_idle(const std::atomic<bool>* is_over);
-    // As Replica::damaged_checkpoints().
+    // Reads the kept checkpoints, and returns the paths of damaged or missing ones.
     runtime::Task<std::vector<std::string>> find_damaged(const std::atomic<bool>* is_over);
-    // Of the newest one; 0: there is none.
+    // Returns the log index of the newest checkpoint; 0 if there is none.
     [[nodiscard]] base::LogIndex newest() const {
         return kept_.empty() ? base::LogIndex{} : kept_.front().at.index;
     }
@@ -78,8 +81,9 @@ class Checkpoints {
     // stays.
     void begin(const raft::Tail& at) { making_ = at; }
     [[nodiscard]] bool has_room_for(std::uint64_t bytes) const;
-    // After begin(): writes the checkpoint in the background, and deletes the third newest. Errors
-    // as write_checkpoint()'s. After an error, also one in `from`, it is due again after a while.
+    // After begin(): writes the checkpoint in the background, and deletes the third newest. It
+    // fails as write_checkpoint() does. After an error, also one in `from`, it is due again after a
+    // while.
     runtime::Task<Result<void>> make(Result<OutgoingSnapshot> from,
                                      const std::atomic<bool>* is_over);
 
@@ -128,11 +132,14 @@ class Checkpoints {
     std::string unreadable_;             // a path; empty: none
     bool has_whole_log_ = false;         // from entry 1 on, and it stays
     bool is_log_too_long_ = false;       // since make_room()
+    // The entry that was given to begin(), while that checkpoint is being made.
     std::optional<raft::Tail> making_;
+    // forget() has dropped the checkpoint that is being made.
     bool is_making_void_ = false;
     std::uint32_t making_side_ = 0;          // none of its copies is removed; 0: no side
     std::set<std::uint32_t> doubted_sides_;  // the next checkpoint there reads all
     std::set<std::string> spared_copies_;  // one that is unusable or ahead of the log may need them
+    // open() has found a checkpoint that is ahead of the log.
     bool is_one_ahead_ = false;
     bool is_asked_for_ = false;
     bool may_have_copies_ = false;

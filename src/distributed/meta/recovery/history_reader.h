@@ -2,7 +2,7 @@
 // checkpoints), without changing those files. It builds a temporary store from that store or a
 // checkpoint, and applies the rest of the log. In the log of a cluster member that includes the
 // tail, since nothing says whether it was committed. Runs on the control loop (the node's Raft
-// thread).
+// thread). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <functional>

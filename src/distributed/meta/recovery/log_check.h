@@ -1,7 +1,8 @@
 // Log steps of the recovery of a sole voter's damaged metadata. They check that the Raft log has
 // every entry after a starting point, which is a store, a checkpoint or the empty state
 // (starting_points.h), and begin a new log after that point if it does not. They run on the control
-// loop (the node's Raft thread), before the metadata group is open.
+// loop (the node's Raft thread), before the metadata group is open. A `World` is the clock, disk,
+// network and random source.
 #pragma once
 
 #include <string>
@@ -19,8 +20,9 @@ runtime::Task<Result<raft::Members>> members_at_log_end(raft::Log* log, raft::Lo
 runtime::Task<Result<void>> put_log_back(runtime::Disk* disk, std::string dir);
 
 // Checks that the log has everything that followed `origin`, and returns its last entry. Damaged
-// files that hold none of those entries are removed; nothing else changes. kPrecondition: other
-// nodes vote too. kCorrupt, kIo: the message says what is damaged or missing.
+// files that hold none of those entries are removed; nothing else changes. Fails with kPrecondition
+// if other nodes vote too, and with kCorrupt or kIo and a message that says what is damaged or
+// missing.
 runtime::Task<Result<raft::Tail>> check_log_after(runtime::World* control, std::string dir,
                                                   GroupOptions options, StartingPoint origin,
                                                   base::Metrics* metrics);

@@ -1,7 +1,8 @@
 // Salvages what can still be read of a sole voter's damaged Raft log. It advances a starting point
 // (a store, a checkpoint or the empty state: starting_points.h) by the readable entries that follow
 // it. This is safe because a sole voter commits every entry that it has. Runs on the control loop
-// (the node's Raft thread), before the metadata group is open.
+// (the node's Raft thread), before the metadata group is open. A `World` is the clock, disk,
+// network and random source.
 #pragma once
 
 #include <string>
@@ -16,8 +17,8 @@ struct Salvaged {
     bool is_complete = false;  // the damage has hit nothing that follows the rows
 };
 
-// Finds out how far the log can be read, and changes nothing. kPrecondition: the log shows that
-// other nodes have become voters.
+// Finds out how far the log can be read, and changes nothing. Fails with kPrecondition if the log
+// shows that other nodes have become voters.
 runtime::Task<Result<Salvaged>> salvage_log(runtime::Disk* disk, std::string dir,
                                             GroupOptions options, StartingPoint origin);
 // Brings `store`, which has the rows of `origin`, up to origin.at. Durable when it returns.

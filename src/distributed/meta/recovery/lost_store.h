@@ -1,7 +1,7 @@
 // Rebuilds the metadata store of a node with several disks, which can lose the disk of its store
 // and keep its Raft log. The store is rebuilt from the node's own checkpoint even if other nodes
 // vote, because they may have lost their stores as well. Runs on the control loop (the node's Raft
-// thread).
+// thread). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <string>
@@ -10,7 +10,8 @@
 
 namespace hamster::meta {
 
-// Returns false if the log does not continue from any checkpoint, or is damaged.
+// Returns true if the store was rebuilt, and false if the log is missing or damaged, or does not
+// continue from any checkpoint.
 runtime::Task<Result<bool>> replace_lost_store(runtime::World* control, std::string dir,
                                                GroupOptions options, base::Metrics* metrics);
 

@@ -4,7 +4,8 @@
 // thread), while the metadata group is not open.
 //
 // Shards that were written after that state are unknown to it, so they look like garbage. They are
-// kept until the operator says that nothing newer will be restored.
+// kept until the operator says that nothing newer will be restored. A `World` is the clock, disk,
+// network and random source.
 #pragma once
 
 #include <optional>
@@ -22,14 +23,15 @@ struct ChosenStart {
     bool is_complete = false;  // the log is intact from `origin` to its end
     std::string damage;        // the first damage that was found in the log
 };
-// `store` is the store in use, if all of it verifies. kPrecondition: other nodes vote too. Damage
-// is reported in the result, never as an error.
+// `store` is the store in use, if all of it verifies. Fails with kPrecondition if other nodes vote
+// too. Damage is reported in the result, never as an error.
 runtime::Task<Result<ChosenStart>> choose_starting_point(runtime::World* control, std::string dir,
                                                          GroupOptions options,
                                                          std::optional<StartingPoint> store,
                                                          base::Metrics* metrics);
 // Checks the voters before the node continues from `origin` and drops what followed. Returns false
-// if nothing says who votes now. kPrecondition: others vote, and `origin` does not know them.
+// if nothing says who votes now. Fails with kPrecondition if others vote, and `origin` does not
+// know them.
 runtime::Task<Result<bool>> check_alone(runtime::Disk* disk, std::string dir, StartingPoint origin,
                                         base::NodeId self);
 
@@ -37,15 +39,15 @@ struct Rescue {
     std::string damage;           // what keeps the node from starting
     StartingPoint origin;         // what is left
     bool is_complete = false;     // the log has all that followed: nothing is lost
-    bool knows_voters = false;    // who votes now
-    std::uint64_t newest_ms = 0;  // as of write_recovery_decision()
+    bool knows_voters = false;    // the files show who votes now
+    std::uint64_t newest_ms = 0;  // the latest cluster time that any node is known to have seen
 };
 PastState state_of(const Rescue& rescue);
 
 // Plans a rescue. It changes nothing, except that it finishes an interrupted one. Returns nullopt
 // if nothing is damaged, or others have the metadata. `backup` is the path on `disk` of a
-// checkpoint to use. kCorrupt: no state is left. kPrecondition: the backup does not fit this node
-// as it is.
+// checkpoint to use. Fails with kCorrupt if no state is left, and with kPrecondition if the backup
+// does not fit this node as it is.
 runtime::Task<Result<std::optional<Rescue>>> plan_rescue(runtime::World* control, std::string dir,
                                                          GroupOptions options,
                                                          base::Metrics* metrics,

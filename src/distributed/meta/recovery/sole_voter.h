@@ -2,7 +2,8 @@
 // resort, by `hamster recover`, when most voters or their metadata are lost. The other members stay
 // members and may rejoin (docs/adr/0029).
 //
-// The decision is first written to the file `verdict`. The next start appends it to the Raft log.
+// The decision is first written to the file `verdict`. The next start appends it to the Raft log. A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <cstdint>
@@ -23,16 +24,17 @@ struct InspectedGroup {
     raft::Members members;
     NodeRows nodes;
     raft::Tail last;
-    std::uint64_t stamp_ms = 0;        // cluster time of its last command
-    bool is_in_doubt = false;          // its store is damaged, or differed from the others
-    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
-    bool has_lost_log = false;         // so it cannot vote
+    std::uint64_t stamp_ms = 0;  // timestamp of its last command, in cluster time
+    bool is_in_doubt = false;    // its store is damaged, or differed from the others
+    // how far `stamp_ms` is ahead of the date (schema/date_map.h)
+    std::uint64_t date_offset_ms = 0;
+    bool has_lost_log = false;  // so it cannot vote
 };
 
-// Changes nothing that opening the group would not. Errors as open_group()'s.
+// Changes nothing that opening the group would not. It fails as open_group() does.
 runtime::Task<Result<InspectedGroup>> inspect_group(runtime::World* control, std::string dir,
                                                     GroupOptions options, base::Metrics* metrics);
-// The members as a checkpoint has them. kInvalid: it is of another cluster.
+// Returns the members as a checkpoint has them. Fails with kInvalid if it is of another cluster.
 runtime::Task<Result<NodeRows>> nodes_in_checkpoint(runtime::Disk* disk, std::string path,
                                                     base::ClusterId cluster);
 
@@ -49,7 +51,7 @@ struct PastState {
 // known to have seen.
 runtime::Task<Result<void>> write_recovery_decision(runtime::World* control, std::string dir,
                                                     PastState state, std::uint64_t newest_ms);
-// nullopt: there is none.
+// Returns nullopt if no decision is recorded.
 runtime::Task<Result<std::optional<proto::Recovery>>> read_recovery_decision(runtime::Disk* disk,
                                                                              std::string dir);
 // Appends the recorded decision to the log, if there is one. For open_group(), before the log is

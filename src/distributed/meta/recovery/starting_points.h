@@ -1,7 +1,8 @@
 // The states from which a sole voter can rebuild damaged metadata by replaying its Raft log: its
 // store, a checkpoint, or the empty state. These functions verify such a starting point, build a
 // new store from it, and put that store in use. They run on the control loop (the node's Raft
-// thread), before the metadata group is open.
+// thread), before the metadata group is open. A `World` is the clock, disk, network and random
+// source.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +32,8 @@ struct StartingPoint {
     bool is_backup = false;  // the operator has named the file
     // The rows end here, and the entries up to `at` come from a damaged log (log_salvage.h).
     std::optional<raft::Tail> rows_at;
-    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
+    // how far `stamp_ms` is ahead of the date (schema/date_map.h)
+    std::uint64_t date_offset_ms = 0;
 };
 
 // Compares by term first. A sole voter begins a new term at each start, so what it wrote after
@@ -43,7 +45,7 @@ inline bool is_newer(const raft::Tail& a, const raft::Tail& b) {
 // Verifies the whole store; an error says what is damaged. A store without rows gives kNothing.
 runtime::Task<Result<StartingPoint>> examine_store(runtime::World* control, std::string dir,
                                                    GroupOptions options);
-// The same for a checkpoint.
+// Verifies a whole checkpoint; an error says what is damaged.
 runtime::Task<Result<StartingPoint>> examine_checkpoint(runtime::World* control,
                                                         runtime::Disk* disk, std::string path);
 // The good checkpoints of this node, the newest first, and kNothing last.

@@ -39,14 +39,15 @@ class Applier {
 
     // At the start: loads the state that is recorded in the store.
     Result<void> load_state();
-    // As raft::StateMachine's.
+    // Implements raft::StateMachine::apply(). `wanted` marks the entries whose results a proposer
+    // on this node waits for. Returns how many entries were applied; fewer than all means a pause.
     Result<std::size_t> apply(const std::vector<proto::Entry>& entries,
                               const std::vector<bool>& wanted);
     // Returns the result of an applied entry that was `wanted`. Call it once for each entry.
     proto::Answer take_answer(raft::LogIndex index);
 
     [[nodiscard]] BlobCensus& census() { return census_; }
-    // These four as in Group and Replica.
+    // These four implement the methods of the same names in Group and Replica.
     [[nodiscard]] std::uint32_t level() const { return level_; }
     [[nodiscard]] std::uint64_t master_key_changes() const { return master_key_changes_; }
     void watch(std::function<void()> changed) { changed_ = std::move(changed); }
@@ -60,7 +61,7 @@ class Applier {
 
   private:
     Result<proto::Answer> apply_entry(WriteBuffer& staging, const proto::Entry& entry);
-    // nullopt: it needs cold rows, and nothing of it is staged.
+    // Returns nullopt, and stages nothing, if the entry needs cold rows.
     std::optional<Result<proto::Answer>> apply_if_warm(WriteBuffer& staging,
                                                        const proto::Entry& entry);
     void note_written(const kv::Store& store, std::span<const proto::Entry> entries);

@@ -1,7 +1,7 @@
-// A wrapper of the metadata group for the duration of one request. It puts the identity of the
-// caller into each command that is proposed through it, so that the records in the change feed, and
-// thus the audit log, say who made the change. All other calls are passed on. Use it from one event
-// loop at a time.
+// A wrapper of the metadata's Raft group for the duration of one request. It puts the identity of
+// the caller into each command that is proposed through it, so that the records in the change feed,
+// and thus the audit log, say who made the change. All other calls are passed on. Use it from one
+// event loop at a time.
 #pragma once
 
 #include <utility>

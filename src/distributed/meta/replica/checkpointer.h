@@ -29,20 +29,21 @@ class Checkpointer {
     // Whether the disk is nearly full and a flush would free space. No checkpoint should begin
     // then.
     [[nodiscard]] bool needs_flush() const;
-    // Begins one if it is due. `stamp_ms`: cluster time of the last applied entry.
+    // Begins a checkpoint if one is due. `stamp_ms` is the timestamp of the last applied entry.
     void maybe_checkpoint(std::uint64_t stamp_ms);
     // Writes a checkpoint of all that is applied now, if this replica keeps any. A failure is
     // logged. Setting *is_over cancels it.
     runtime::Task<void> write_now(std::uint64_t stamp_ms, const std::atomic<bool>* is_over);
-    // As Replica::damaged_checkpoints().
+    // Reads the kept checkpoints, and returns the paths of damaged or missing ones.
     runtime::Task<std::vector<std::string>> find_damaged(const std::atomic<bool>* is_over);
-    // The log must keep what follows this entry. nullopt: it is not kept for checkpoints.
+    // Returns the entry after which the log must be kept, once the store is durable up to
+    // `flushed`; nullopt if no log is kept for checkpoints.
     runtime::Task<std::optional<raft::Tail>> log_to_keep(raft::Tail flushed);
     // Deletes checkpoints as far as a nearly full disk needs the space.
     runtime::Task<void> make_room();
     // To be called when a snapshot replaces the store.
     runtime::Task<void> on_store_replaced();
-    // These three as Replica's.
+    // These three implement the methods of the same names in Replica.
     void replace_checkpoint(const std::string& path, std::uint64_t stamp_ms);
     bool can_rebuild_store(std::uint64_t stamp_ms);
     runtime::Task<Result<CheckpointInfo>> back_up(std::string path);

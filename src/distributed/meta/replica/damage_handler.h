@@ -29,7 +29,7 @@ class DamageHandler {
     runtime::Task<Result<void>> give_up_doubt();
     runtime::Task<Result<void>> remove_doubt_file();
 
-    // These two as Replica's.
+    // These two implement the methods of the same names in Replica.
     void doubt(raft::LogIndex index);
     [[nodiscard]] std::string_view reason_for_doubt() const;
 
@@ -49,6 +49,7 @@ class DamageHandler {
 
     // If `error` may come from the disk, makes the next start verify the whole store.
     void suspect_store(const Error& error);
+    // Writes the mark that makes the next start verify the whole store. A failure is only logged.
     runtime::Task<void> note_suspicion();
 
   private:
@@ -60,7 +61,7 @@ class DamageHandler {
     const ActiveStore* store_;
     SnapshotSender* sender_;
     base::Term led_term_;
-    runtime::Time next_review_;     // at the earliest
+    runtime::Time next_review_;  // when a leadership transfer is considered next, at the earliest
     std::uint32_t hand_overs_ = 0;  // leadership transfers for this damage
 };
 

@@ -1,6 +1,6 @@
-// Serves linearizable reads of the metadata, by Raft's ReadIndex protocol: a view contains
-// everything that was acknowledged before the call. It returns an error if the leader cannot
-// confirm this, or if the replica distrusts its own state (store_state.h).
+// Serves linearizable reads of the metadata, by Raft's ReadIndex protocol: a view (a read snapshot)
+// contains everything that was acknowledged before the call. It returns an error if the leader
+// cannot confirm this, or if the replica distrusts its own state (store_state.h).
 //
 // The readers of one event loop are batched: they share one call to the control loop, and the view
 // that it returns. A reader may join a batch only until the request to the leader is sent, because
@@ -23,9 +23,10 @@ class LinearizableReader {
     LinearizableReader(ReplicaContext* context, const StoreState* state, const ActiveStore* store)
         : context_(context), state_(state), store_(store) {}
 
-    // As Group's.
+    // Implements Group::view().
     runtime::Task<Result<View>> view();
-    // `before_asking`: as in Driver::read_barrier(), for each attempt.
+    // Returns a linearizable snapshot of the raw rows. In each attempt, `before_asking` is called
+    // just before the ReadIndex request is sent.
     runtime::Task<Result<SharedRows>> confirmed_rows(std::function<void()> before_asking = {});
     // At the start of a sole voter: waits until everything in its log is applied.
     runtime::Task<Result<void>> catch_up_alone();

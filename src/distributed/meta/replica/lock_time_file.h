@@ -20,7 +20,7 @@ namespace hamster::meta {
 std::uint64_t lock_time_lower_bound(const proto::TimeNote& note, const runtime::Uptime& uptime,
                                     std::uint64_t unix_ms);
 
-// nullopt: there is none that can be used.
+// Returns nullopt if there is no usable file.
 runtime::Task<std::optional<proto::TimeNote>> read_lock_time_file(runtime::Disk* disk,
                                                                   std::string dir);
 runtime::Task<Result<void>> write_lock_time_file(runtime::Disk* disk, std::string dir,

@@ -24,18 +24,20 @@ class Proposal {
     void set_request_id(std::string id) { request_id_ = std::move(id); }
     // The format level that the cluster must have.
     [[nodiscard]] std::uint32_t level() const { return level_; }
-    // Nearly all of its bytes.
+    // The size of the command without its request id and timestamps.
     [[nodiscard]] std::size_t body_bytes() const { return body_.size(); }
 
     // The bytes to forward to the leader, if that is another node.
     [[nodiscard]] std::string unstamped() const;
-    // The bytes for the log. `steady_ms` is lock time (schema/lock_clock.h), or 0 if the cluster
-    // does not keep it. `copy` and `clocks_ms` are as in Command; only these fields may be out of
-    // field order.
+    // The bytes for the log. `stamp_ms` is the command's timestamp. `steady_ms` is lock time, by
+    // which object locks expire (schema/lock_clock.h), or 0 if the cluster does not keep it. `copy`
+    // is not 0 if the leader runs from a copy of a data directory, and `clocks_ms` is the median of
+    // the voters' clocks; only these two fields may be out of field order.
     [[nodiscard]] std::string stamped(std::uint64_t stamp_ms, std::uint64_t steady_ms,
                                       std::uint64_t copy = 0, std::uint64_t clocks_ms = 0) const;
 
   private:
+    // Adds the request id to `head`, and returns it serialized, followed by body_.
     [[nodiscard]] std::string behind(proto::Command& head) const;
 
     std::string request_id_;

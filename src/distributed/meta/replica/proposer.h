@@ -26,7 +26,7 @@ class Proposer {
     };
     Proposer(ReplicaContext* context, Parts parts, base::Metrics* metrics);
 
-    // As Group's.
+    // Implements Group::propose().
     runtime::Task<Result<proto::Answer>> propose(proto::Command command);
     // Proposes a command that another node has forwarded, and returns a serialized Answer. The
     // caller must have entered the replica's gate.
@@ -57,10 +57,12 @@ class Proposer {
     Parts parts_;
     base::Histogram& commit_seconds_;
     base::Gauge& queue_;
+    // Limits the proposals in flight to kMaxProposalsInFlight.
     runtime::Semaphore slots_;
     // By age: they are woken in this order.
     std::map<std::uint64_t, std::shared_ptr<Forwarded>> forwarded_;
     std::uint64_t next_forwarded_ = 0;
+    // The leader at the last note_leader().
     base::NodeId led_by_;
 };
 

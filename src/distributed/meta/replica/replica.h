@@ -47,12 +47,13 @@ inline bool is_planted_to_diverge(const base::NodeId& node) { return node.view()
 
 class Replica : public Group {
   public:
-    // From other nodes, whose identity has been verified.
+    // These two take messages and requests from other nodes, whose identity has been verified.
     virtual void receive(const proto::RaftMessage& message) = 0;
     virtual runtime::Task<Result<std::string>> serve(base::NodeId from, PeerRequestKind what,
                                                      std::string payload) = 0;
 
-    // Cluster time of the latest entry that is applied here, ms since 1970; 0: none is.
+    // The timestamp ("stamp") of the latest entry that is applied here, in ms since 1970; 0 if none
+    // is.
     [[nodiscard]] virtual std::uint64_t last_stamp() const = 0;
     // Lock time, by which object locks expire, as far as this node can prove it now; 0 if unknown.
     // Any loop.
@@ -60,14 +61,14 @@ class Replica : public Group {
     // `changed` is called after the members, the join tokens or the CA in the metadata have
     // changed, or the voters or the leader. It must not block. There is one watcher.
     virtual void watch(std::function<void()> changed) = 0;
-    // The same for users and their keys.
+    // Like watch(), for changes of users and their keys.
     virtual void watch_identities(std::function<void()> changed) = 0;
     // The cluster's format level, as far as it is applied here.
     [[nodiscard]] virtual std::uint32_t level() const = 0;
-    // The counts of live blobs by partition. Apply keeps them current, but somebody else must call
-    // count_more() for the initial count.
+    // The counts of live blobs (stored object bodies) by placement partition. Applying commands
+    // keeps them current, but somebody else must call count_more() for the initial count.
     virtual BlobCensus& census() = 0;
-    // BlobCensus::save(), if the store is sound.
+    // Calls BlobCensus::save(), unless the store has failed or is in doubt.
     virtual Result<void> save_census() = 0;
 
     // The checksum of the state (counts/state_sum.h) after the latest entry. sum() returns nullopt
@@ -89,13 +90,13 @@ class Replica : public Group {
     // effect if no other node votes.
     virtual void doubt(raft::LogIndex index) = 0;
     [[nodiscard]] virtual bool is_in_doubt() const = 0;
-    // For people.
+    // Returns a message for the operator.
     [[nodiscard]] virtual std::string_view reason_for_doubt() const = 0;
     // On the leader: sends a snapshot to a replica in doubt, which has reached entry `from`. To be
     // called repeatedly. A replica that soon needs another snapshot must wait, longer each time.
     virtual void send_state(base::NodeId to, raft::LogIndex from) = 0;
     // Writes all that was acknowledged before the call to a checkpoint, at once; `path` is relative
-    // to the data directory. Errors as view()'s and write_checkpoint()'s.
+    // to the data directory. It fails as view() and write_checkpoint() do.
     virtual runtime::Task<Result<CheckpointInfo>> back_up(std::string path) = 0;
     // Whether this node's log and checkpoints alone suffice to rebuild the store. If not, and
     // CheckpointOptions::are_vital, it begins a checkpoint.
@@ -116,20 +117,21 @@ class Replica : public Group {
     // does not wait for disk space.
     virtual void end_waiting() = 0;
     [[nodiscard]] virtual const raft::Driver& driver() const = 0;
-    // These two as raft::Driver's, on the leader only: change the membership, and transfer the
+    // These two call raft::Driver, on the leader only: they change the membership, and transfer the
     // leadership.
     virtual runtime::Task<Result<void>> change_members(raft::Members next) = 0;
     virtual Result<void> transfer(base::NodeId to) = 0;
-    // The next four as raft::Driver's. This one reports that the node's disk is failing.
+    // The next four call raft::Driver too. This one reports that the node's disk is failing.
     virtual void set_disk_degraded(bool is_degraded) = 0;
     // Reports that this node was rolled back, and has forgotten votes and entries of terms before
-    // `term`. It must not lead with a log that ends before `needed`.
+    // `term`. It must not lead with a log that ends before `needed`. Returns false, and changes
+    // nothing, if the driver has failed, is stopping, or is installing a snapshot.
     virtual bool rejoin_after_rollback(base::Term term, base::LogIndex needed) = 0;
     // Reports an entry that was committed before this start, so that no leader may replace it.
     virtual void keep(raft::Position committed) = 0;
     // Returns the log hash at this entry.
     virtual runtime::Task<std::uint64_t> log_hash_at(base::LogIndex index) = 0;
-    // As GroupOptions::floor, from now on.
+    // From now on, this node does not vote until its log has the entry `index`.
     virtual void set_floor(base::LogIndex index) = 0;
 };
 

@@ -20,7 +20,8 @@ class ReplicaClock {
   public:
     explicit ReplicaClock(ReplicaContext* context) : context_(context) {}
 
-    // These as in Group and Replica.
+    // These implement the methods of the same names in Group and Replica, except that
+    // lock_time_now() implements Replica::steady_now().
     [[nodiscard]] std::uint64_t stamp_now() const;
     [[nodiscard]] std::uint64_t clocks_now() const;
     [[nodiscard]] std::uint64_t date_now() const;
@@ -37,7 +38,7 @@ class ReplicaClock {
     runtime::Task<void> recall();
     // At the start, without a store: the last cluster time that is known.
     void note_stamp(std::uint64_t stamp_ms) { stamps_.note(stamp_ms, context_->now()); }
-    // `state`: of what is applied now.
+    // `state` is the store's record of the entry that was applied last.
     void note_applied(const proto::Applied& state);
     // Takes over the driver's cluster time.
     void note_cluster_time();
@@ -54,7 +55,7 @@ class ReplicaClock {
 
     ReplicaContext* context_;
     StampClock stamps_;
-    std::atomic<std::uint64_t> date_offset_ms_{0};  // as in DateMap
+    std::atomic<std::uint64_t> date_offset_ms_{0};  // how far stamps are ahead of dates (DateMap)
     std::atomic<std::int64_t> clock_ahead_ms_{0};   // of cluster time, against Clock::now()
     LockClock steady_;
     LockClock saved_;  // as the file has it

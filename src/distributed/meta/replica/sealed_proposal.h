@@ -1,6 +1,7 @@
-// Proposes a metadata command that contains a value encrypted ("sealed") under the cluster secret,
-// such as a secret key. If the cluster secret was rotated meanwhile, apply refuses the command. It
-// is then built again, under the new secret, and retried.
+// Proposes a metadata command that contains a value, such as a secret key, that is encrypted
+// ("sealed") under the cluster secret, the key that all members share. If the cluster secret was
+// rotated meanwhile, the state machine refuses the command. It is then built again, under the new
+// secret, and retried.
 #pragma once
 
 #include <functional>

@@ -28,14 +28,18 @@ class SnapshotReceiver {
     };
     SnapshotReceiver(ReplicaContext* context, Parts parts) : context_(context), parts_(parts) {}
 
-    // Returns a serialized SnapshotReply. After the last part it calls Driver::install().
+    // Stores one chunk of a snapshot, and returns a serialized SnapshotReply. After the last chunk
+    // it calls Driver::install().
     runtime::Task<Result<std::string>> receive_part(proto::SnapshotPart part);
-    // As raft::StateMachine's: the driver calls it when nothing else is under way.
+    // Switches to the received store. Implements raft::StateMachine::install(), which the driver
+    // calls when nothing else is under way.
     runtime::Task<Result<void>> install();
     // Removes the stores that are neither in use nor being received.
     runtime::Task<void> remove_unused_stores();
 
   private:
+    // Makes incoming_ ready for this chunk. Returns false if the replica does not need the
+    // snapshot.
     runtime::Task<Result<bool>> prepare_incoming(const proto::SnapshotPart* part);
     runtime::Task<Result<void>> finish_incoming();
     runtime::Task<void> drop_incoming();

@@ -17,9 +17,9 @@ class SnapshotSender {
     SnapshotSender(ReplicaContext* context, const StoreState* state, const ActiveStore* store)
         : context_(context), state_(state), store_(store) {}
 
-    // As raft::Transport::send_snapshot().
+    // Implements raft::Transport::send_snapshot().
     void send_to_follower(const base::NodeId& to);
-    // As Replica::send_state().
+    // Implements Replica::send_state(). `from` is the entry that the receiver has reached.
     void send_to_replica_in_doubt(base::NodeId to, raft::LogIndex from);
     // The nodes in doubt that have requested a snapshot in the last seconds.
     [[nodiscard]] std::set<base::NodeId> nodes_in_doubt() const;
@@ -32,6 +32,7 @@ class SnapshotSender {
   private:
     struct SnapshotRequester {
         runtime::Time asked;  // the last time
+        // A transfer to it is under way.
         bool is_served = false;
         runtime::Time next;  // it gets another snapshot then, at the earliest
         std::uint32_t snapshots = 0;
@@ -41,6 +42,7 @@ class SnapshotSender {
         base::NodeId to;
         OutgoingSnapshot from;
         proto::SnapshotPart question;  // without rows
+        // The transfer fails once the log has dropped entries that follow the snapshot.
         bool needs_log = false;
     };
 

@@ -24,12 +24,12 @@ class StateChecksums {
     // its rows are summed in the background while commands continue. `is_copy`: it has just come
     // from another replica.
     Result<void> begin(bool is_copy);
-    // `state`: after the entry `index`.
+    // `state` is the store's record after the entry `index`.
     void note_applied(raft::LogIndex index, const proto::Applied& state);
     // The rows are about to be replaced.
     void clear() { sums_.clear(); }
 
-    // These five as Replica's.
+    // These five implement the methods of the same names in Replica.
     [[nodiscard]] std::optional<Replica::IndexedChecksum> sum() const;
     [[nodiscard]] std::optional<std::uint64_t> sum_after(raft::LogIndex index) const {
         return sums_.after(index);

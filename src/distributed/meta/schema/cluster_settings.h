@@ -16,7 +16,7 @@ namespace hamster::meta {
 inline constexpr std::size_t kMaxCorsOrigins = 100;
 inline constexpr std::size_t kMaxCorsOriginBytes = 300;  // a scheme, a DNS name and a port
 
-// kInvalid says what an origin looks like.
+// Fails with kInvalid, and a message that shows the expected form, if the origin is malformed.
 Result<void> check_cors_origin(std::string_view origin);
 Result<void> check_cors_origins(const proto::ClusterSettings& settings);
 // Parses a comma-separated list, or `off`. After an error the settings must not be used.

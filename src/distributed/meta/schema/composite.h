@@ -12,7 +12,7 @@
 
 namespace hamster::meta {
 
-// nullopt: none, or one that this release does not know.
+// Returns nullopt for no algorithm, or one that this release does not know.
 std::optional<crypto::DigestKind> digest_kind(proto::ChecksumAlgorithm algorithm);
 
 // S3: hex MD5 of the parts' raw MD5s one after another, "-", their number.

@@ -46,7 +46,8 @@ class DateMap {
 };
 
 // The date from which a new retention counts. While dates are ahead of the clocks, it is taken from
-// the clocks. It is never before lock time, so a clock that is behind shortens no lock.
+// the clocks. It is never before lock time (`lock_ms`, by which object locks expire), so a clock
+// that is behind shortens no lock.
 std::uint64_t retention_start(std::uint64_t date_ms, std::uint64_t clocks_ms,
                               std::uint64_t lock_ms);
 

@@ -1,6 +1,7 @@
 // Looks up the disks of the cluster's members in their metadata rows (proto::Node), by node or by
-// disk id. A row that lists no disks stands for a node with one: number 1, with the id and the
-// capacity of the node. Pure; any thread.
+// disk id. A disk is a directory that a node stores in; a device is the hardware below it. A row
+// that lists no disks stands for a node with one: number 1, with the id and the capacity of the
+// node. Pure; any thread.
 #pragma once
 
 #include <cstddef>
@@ -15,12 +16,12 @@
 
 namespace hamster::meta {
 
-// Of one node. A disk that is being replaced does not count.
+// The most disks of one node. A disk that is being replaced does not count.
 inline constexpr std::size_t kMaxDisks = 60;
-// Of a path, the name of a device, or a serial number.
+// The longest path, device name or serial number.
 inline constexpr std::size_t kMaxDiskTextBytes = 4096;
 
-// Never empty; by number.
+// Returns the node's disks in the order of their numbers. There is always at least one.
 std::vector<proto::Disk> disks_of(const proto::Node& node);
 // Returns zero if the id is malformed.
 base::DiskId disk_id_of(const proto::Disk& disk);
@@ -49,7 +50,7 @@ class DiskMap {
     explicit DiskMap(std::span<const proto::Node> members);
     void add(const proto::Node& member);
 
-    // Null: it or its node was removed, or it is newer than these rows.
+    // Returns null if the disk or its node was removed, or the disk is newer than these rows.
     [[nodiscard]] const Entry* find(const base::DiskId& disk) const;
     // An unknown disk id is taken for that of a node's first disk, which equals the node's id.
     [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const;

@@ -56,14 +56,15 @@ void name_caller(const proto::Caller& caller, proto::FeedRecord* record);
 // Makes every field what proto::FeedRecord promises, and cuts texts to their limits.
 void normalize_record(proto::FeedRecord* record);
 
-// EVENT_NONE: S3 has no notification for it. Never EVENT_TEST.
+// Returns EVENT_NONE if S3 has no notification for the record, and never EVENT_TEST.
 proto::EventType event_type_of(const proto::FeedRecord& record);
 inline std::uint64_t bit_of(proto::EventType type) {
     return std::uint64_t{1} << static_cast<unsigned>(type);
 }
 bool matches(const proto::Notifications::Rule& rule, proto::EventType type, std::string_view key);
 
-// The value of a CLUSTER record: a second site has moved this version to the top of its key.
+// The value of a CLUSTER record which says that a second site (the read-only replica of another
+// cluster) has made this version the newest of its key.
 inline constexpr std::string_view kMadeCurrent = "made current";
 
 }  // namespace hamster::meta

@@ -1,8 +1,8 @@
 // Builds and parses the keys of all rows (key-value pairs) in the ordered metadata store. The first
 // byte of a key selects its table. The rows of a bucket are keyed by its id first, so that ranges
 // could be split among several Raft groups. A function named ..._row() returns the key of a row.
-// "Since level N" names the format level from which a table exists; be16, be32 and be64 are
-// big-endian integers. Pure. Format: docs/formats/keyspace.md.
+// "Since level N" names the format level (level.h) from which a table exists. Pure. Format:
+// docs/formats/keyspace.md.
 #pragma once
 
 #include <compare>
@@ -24,78 +24,246 @@ using base::UserId;
 using base::VersionId;
 using crypto::TokenId;
 
-// The first byte of every key. Each comment gives the rest of the key -> the value, usually by its
-// protobuf message.
+// The first byte of every key. Each comment ends with the rest of the key -> the value, usually by
+// its protobuf message. `|` joins the pieces of a key; be16, be32 and be64 are big-endian integers;
+// `~` is the bitwise complement, which reverses the order; an escaped key is an object key after
+// escape_key().
 enum class Table : unsigned char {
-    kBucketByName = 'b',    // name -> Bucket
-    kBucketById = 'i',      // bucket id -> name
-    kBucketByOwner = 'o',   // user id | name -> bucket id
-    kBucketsOwned = 'O',    // user id -> how many (be64); since level 7
-    kBucketCounters = 'n',  // bucket id -> BucketCounters
-    kOwnerUsage = 'H',      // user id -> Usage; since level 8
-    kLockedBytes = 'l',     // hour (be64) | bucket id -> LockedBytes; since level 8
-    kQuota = 'Q',           // QuotaOf | bucket id or user id -> Quota; since level 8
-    kBucketSetting = 'S',   // bucket id | kind (be32) -> BucketSetting; since level 3
-    kDue = 'E',             // due_ms (be64) | bucket id | Due | key -> Look; since level 5
-    kBypass = 'y',          // bucket id | user id -> Bypass; since level 5
-    kRelease = 'Y',         // bucket id | recoveries (be32) -> BucketRelease; since level 7
-    kVersion = 'v',         // bucket id | escaped key | ~version id -> Version; the truth
-    kCurrent = 'c',         // bucket id | key -> Current; derived
-    kUpload = 'u',          // bucket id | escaped key | upload id -> Upload
-    kUploadById = 'x',      // upload id -> bucket id | key; keeps upload ids unique
-    kUploadWatch = 'W',     // bucket id | key -> UploadWatch; since level 7
-    kPart = 'p',            // upload id | part number (be32) -> Part
-    kFinishedUpload = 'f',  // upload id -> FinishedUpload
-    kFinishedByTime = 'F',  // finished_ms (be64) | upload id -> nothing; expiry order
-    kBlob = 'B',            // partition (be16) | blob id -> Blob
-    kGarbage = 'g',         // partition (be16) | blob id -> Garbage
-    kGarbageByAge = 'a',    // partition | since_ms (be64) | blob id -> nothing; since level 4
-    kDegraded = 'D',        // partition | blob id -> nothing: a live blob with missing slots
-    kNarrowed = '<',        // partition | blob id -> nothing: Blob.is_narrowed; since level 15
-    kLostBlob = 'Z',        // partition | blob id -> nothing: its loss is accepted; since level 7
-    kLoss = 'V',            // bucket id | escaped key | version id -> Loss; since level 7
-    kAlias = 'A',           // partition | blob id that parts name -> the id it lies under now
-    kGeometry = 'G',        // k (be16) | m (be16) -> GeometryCount; it exists while it is not 0
-    kLayout = 'L',          // partition (be16) -> PartitionLayout
-    kUser = 'U',            // user id -> User
-    kUserByName = 'w',      // name -> user id
-    kCredential = 'k',      // access key id -> Credential
-    kMasterKey = 'K',       // name -> MasterKey; since level 5
-    kEntity = 'P',          // kind | name in lower case -> Entity; no users; since level 6
-    kEntityById = 'J',      // id -> its kEntity row; since level 6
-    kSessionCounts = 'T',   // caller -> SessionCounts; no caller: of all; since level 7
-    kEndedSession = 'X',    // until_ms (be64) | session id -> nothing; since level 9
-    kFollowing = '=',       // Followed | name or id -> see there; since level 13
-    kRequest = 'r',         // request id -> Answer; a request id starts with its time
-    kNode = 'N',            // node id -> Node; the members
-    kNodeByName = 'm',      // name -> node id
-    kRemovedNode = 'R',     // node id -> RemovedNode; never a member again
-    kBlobsHeld = 'h',       // node id -> BlobsHeld; it exists exactly while it is not 0
-    kToken = 'j',           // token id -> JoinToken
-    kFeed = 'e',            // sequence (be64) -> FeedRow; since level 11, as the next three
-    kTarget = 't',          // name -> FeedTarget
-    kCursor = 'C',          // name of a target -> FeedCursor
-    kDelivery = 'q',        // name of a webhook | 0 | sequence (be64) -> Delivery
-    kSiteBucket = '!',      // bucket id -> SiteBucket; these two since level 13
-    kWithheld = '?',        // bucket id | escaped key | name -> Withheld
-    kRestore = 'z',         // RestorePhase | bucket id -> Restore; since level 11
-    kOrigin = 'd',          // bucket id | escaped key | name -> version id; these since level 12
-    kLink = 'M',            // number (be64) -> Link
-    kOwed = '+',            // link (be64) | escaped key | place -> Owed
-    kTurn = '>',            // link (be64) | Lane | ticket (be64) -> Turn
-    kImport = 'I',          // ~number (be64) -> Import; the newest first
-    kReport = '#',          // import (be64) | 'b' | name -> ImportBucket; | 'f' | be64 -> Finding
-    kRemote = '~',          // name -> Remote
-    kSystem = 's',          // "applied" -> Applied, "cluster" -> ClusterInfo,
-                            // "finished" -> the kFinishedByTime row to go on from,
-                            // "trust" -> Trust, "membership" -> Membership,
-                            // "layout" -> Layout, "contradiction" -> Contradiction,
-                            // "secret" -> ClusterSecret, "rotation" -> Rotation, "access" -> the
-                            // revision, "sessions" -> the kCredential row to go on from; level 6
-                            // "usage" -> UsageProgress; level 8
-                            // "feed" -> FeedHead; level 11
-                            // "site" -> Site, "site-news" -> SiteNews; level 13
-                            // "key-uses" -> since when they are noted (be64); level 14
+    // Buckets.
+
+    // The buckets.
+    //   name -> Bucket
+    kBucketByName = 'b',
+    // The index of buckets by id.
+    //   bucket id -> name
+    kBucketById = 'i',
+    // The index of buckets by owner.
+    //   user id | name -> bucket id
+    kBucketByOwner = 'o',
+    // How many buckets a user owns. Since level 7.
+    //   user id -> count (be64)
+    kBucketsOwned = 'O',
+    // A bucket's counts of objects, versions, uploads and bytes.
+    //   bucket id -> BucketCounters
+    kBucketCounters = 'n',
+    // The sum of what the buckets of a user hold. Since level 8.
+    //   user id -> Usage
+    kOwnerUsage = 'H',
+    // The bytes under object lock, by the hour at which their retention has ended. Since level 8.
+    //   hour (be64) | bucket id -> LockedBytes
+    kLockedBytes = 'l',
+    // The quotas of buckets and of users. Since level 8.
+    //   QuotaOf | bucket id or user id -> Quota
+    kQuota = 'Q',
+    // Bucket settings, such as the policy or the lifecycle rules. Since level 3.
+    //   bucket id | kind (be32) -> BucketSetting
+    kBucketSetting = 'S',
+    // The schedule of lifecycle expiration: when to check an object key, or a whole bucket. The
+    // value says where an unfinished check resumes. Since level 5.
+    //   due_ms (be64) | bucket id | Due | key -> Look
+    kDue = 'E',
+    // How often a user has bypassed GOVERNANCE retention in a bucket. Since level 5.
+    //   bucket id | user id -> Bypass
+    kBypass = 'y',
+    // Each time that the operator allowed deletes again in a bucket with object lock, after a
+    // recovery to older metadata had blocked them (held_buckets.h). Since level 7.
+    //   bucket id | number of recoveries so far (be32) -> BucketRelease
+    kRelease = 'Y',
+
+    // Objects and multipart uploads.
+
+    // The authoritative row of each object version.
+    //   bucket id | escaped key | ~version id -> Version
+    kVersion = 'v',
+    // The index for listings: a key's newest version, unless that is a delete marker.
+    //   bucket id | key -> Current
+    kCurrent = 'c',
+    // The unfinished uploads.
+    //   bucket id | escaped key | upload id -> Upload
+    kUpload = 'u',
+    // The index of uploads by id, which keeps the ids unique.
+    //   upload id -> bucket id | key
+    kUploadById = 'x',
+    // How often a key has changed while it has unfinished uploads. Since level 7.
+    //   bucket id | key -> UploadWatch
+    kUploadWatch = 'W',
+    // The parts of unfinished uploads.
+    //   upload id | part number (be32) -> Part
+    kPart = 'p',
+    // Recently completed or aborted uploads, so that a repeated request is recognized.
+    //   upload id -> FinishedUpload
+    kFinishedUpload = 'f',
+    // The order in which the rows of kFinishedUpload expire.
+    //   finished_ms (be64) | upload id -> nothing
+    kFinishedByTime = 'F',
+
+    // Blobs. A blob is the stored bytes of one object or part. A partition (be16) is a placement
+    // group of blobs, and a slot is one shard position in a partition.
+
+    // The live blobs: those that a version or an upload refers to.
+    //   partition | blob id -> Blob
+    kBlob = 'B',
+    // Blobs that nothing refers to any more, and whose shards may still exist.
+    //   partition | blob id -> Garbage
+    kGarbage = 'g',
+    // The index of kGarbage by age. Since level 4.
+    //   partition | since_ms (be64) | blob id -> nothing
+    kGarbageByAge = 'a',
+    // Live blobs with a slot whose shard has not been written.
+    //   partition | blob id -> nothing
+    kDegraded = 'D',
+    // Live blobs that got fewer data shards than intended, because too few disks were available.
+    // They are to be re-encoded with more. Since level 15.
+    //   partition | blob id -> nothing
+    kNarrowed = '<',
+    // Live blobs whose loss the operator has accepted. Since level 7.
+    //   partition | blob id -> nothing
+    kLostBlob = 'Z',
+    // What the operator did about a lost version: put it back, or accept the loss. Since level 7.
+    //   bucket id | escaped key | version id -> Loss
+    kLoss = 'V',
+    // The new ids of re-encoded blobs, whose parts still name the original id.
+    //   partition | original blob id -> present blob id
+    kAlias = 'A',
+    // The number of blobs with k data shards and m parity shards, if it is not 0.
+    //   k (be16) | m (be16) -> GeometryCount
+    kGeometry = 'G',
+    // The layout: the map of each partition's slots to disks.
+    //   partition -> PartitionLayout
+    kLayout = 'L',
+
+    // Identities and keys.
+
+    // The users.
+    //   user id -> User
+    kUser = 'U',
+    // The index of users by name.
+    //   name -> user id
+    kUserByName = 'w',
+    // The access keys, long-term and temporary.
+    //   access key id -> Credential
+    kCredential = 'k',
+    // The keys that encrypt the data keys of objects. Since level 5.
+    //   name -> MasterKey
+    kMasterKey = 'K',
+    // IAM groups, roles, policies and OpenID providers. Since level 6.
+    //   kind | name in lower case -> Entity
+    kEntity = 'P',
+    // The index of kEntity by id. Since level 6.
+    //   id -> the key of its kEntity row
+    kEntityById = 'J',
+    // The number of temporary keys of each caller; with an empty caller, of all. Since level 7.
+    //   caller -> SessionCounts
+    kSessionCounts = 'T',
+    // Console sessions that were ended before they expired. Since level 9.
+    //   until_ms (be64) | session id -> nothing
+    kEndedSession = 'X',
+
+    // The cluster.
+
+    // The state of replicating settings and identities from a first site (a cluster that takes
+    // writes) to its second site (its read-only replica). Since level 13.
+    //   SiteSettingsRow | name or id -> the value that SiteSettingsRow names
+    kFollowing = '=',
+    // The cached results of recent commands, for retries. A request id starts with its time.
+    //   request id -> Answer
+    kRequest = 'r',
+    // The members of the cluster.
+    //   node id -> Node
+    kNode = 'N',
+    // The index of members by name.
+    //   name -> node id
+    kNodeByName = 'm',
+    // Former members, whose ids can never join again.
+    //   node id -> RemovedNode
+    kRemovedNode = 'R',
+    // How many blobs lie outside the layout with their only shard on a node, if that is not 0.
+    //   node id -> BlobsHeld
+    kBlobsHeld = 'h',
+    // The tokens with which new nodes join.
+    //   token id -> JoinToken
+    kToken = 'j',
+
+    // The change feed: the ordered log of all changes. Since level 11.
+
+    // Its records.
+    //   sequence (be64) -> FeedRow
+    kFeed = 'e',
+    // Its consumers ("targets"): the webhooks and the audit export.
+    //   name -> FeedTarget
+    kTarget = 't',
+    // How far each target has consumed it.
+    //   name of a target -> FeedCursor
+    kCursor = 'C',
+    // The records that are queued for a webhook.
+    //   name of a webhook | 0 | sequence (be64) -> Delivery
+    kDelivery = 'q',
+
+    // Replication, restores and imports. A "version name" is the version id that clients see, as 16
+    // bytes (origin.h).
+
+    // At a second site: what the operator allows in advance in a bucket, and how many of its
+    // changes are in kWithheld. Since level 13.
+    //   bucket id -> SiteBucket
+    kSiteBucket = '!',
+    // At a second site: replicated changes that wait for the operator's consent, because they could
+    // unlock, expire or publish a version. Since level 13.
+    //   bucket id | escaped key | version name -> Withheld
+    kWithheld = '?',
+    // A bucket's running or last restore to a past point in time. Since level 11.
+    //   RestorePhase | bucket id -> Restore
+    kRestore = 'z',
+    // The internal ids of the versions that were imported or replicated from another store. Since
+    // level 12, as are the next six tables.
+    //   bucket id | escaped key | version name -> version id
+    kOrigin = 'd',
+    // The replication links. Each leads from a bucket here to one bucket of a remote (kRemote).
+    //   number (be64) -> Link
+    kLink = 'M',
+    // The versions that a link still has to send. The code calls them "pending": pending_row() is a
+    // key of this table. `place` is the version's sort position among those of its key.
+    //   link (be64) | escaped key | place -> Owed
+    kOwed = '+',
+    // The rows of kOwed in queue order; queue_entry_row() is a key of this table. `ticket` is the
+    // position in the queue, and the value names the kOwed row.
+    //   link (be64) | QueueKind | ticket (be64) -> Turn
+    kTurn = '>',
+    // The jobs that copy buckets from another store, the newest first.
+    //   ~number (be64) -> Import
+    kImport = 'I',
+    // The report of an import: one row for each bucket, and its lines ("findings"), such as a
+    // version that was left out.
+    //   import (be64) | 'b' | bucket name -> ImportBucket
+    //   import (be64) | 'f' | position (be64) -> Finding
+    kReport = '#',
+    // The remotes: other S3 stores that are registered here, with address and key pair.
+    //   name -> Remote
+    kRemote = '~',
+
+    // Rows about the cluster as a whole. The main ones are these; docs/formats/keyspace.md has
+    // more.
+    //   "applied" -> Applied: the last applied log entry
+    //   "cluster" -> ClusterInfo
+    //   "finished" -> the kFinishedByTime row at which expiry continues
+    //   "trust" -> Trust: the cluster's CA, and the node that created the cluster
+    //   "membership" -> Membership: the Raft voters and learners
+    //   "layout" -> Layout: the properties of the layout as a whole
+    //   "contradiction" -> Contradiction: the last time that a command met inconsistent rows
+    // Since level 6:
+    //   "secret" -> ClusterSecret: identifies the present key that all members share
+    //   "rotation" -> Rotation: the replacement of that key or of the CA that is under way
+    //   "access" -> the log index (be64) of the last change of a user, long-term key or entity
+    //   "sessions" -> the kCredential row at which the deletion of expired keys continues
+    // Since level 8:
+    //   "usage" -> UsageProgress: how far the usage of buckets has been counted
+    // Since level 11:
+    //   "feed" -> FeedHead: the two ends of the change feed
+    // Since level 13:
+    //   "site" -> Site: this cluster's role as a first or second site
+    //   "site-news" -> SiteNews: the frequently changing status of the two sites
+    // Since level 14:
+    //   "key-uses" -> since when the uses of access keys are recorded (ms, be64)
+    kSystem = 's',
 };
 
 // Order-preserving escape: 0x00 -> 0x00 0xFF, end -> 0x00 0x01, so that a key ends before any
@@ -106,10 +274,11 @@ std::string escape_prefix(std::string_view prefix);
 // Reads one escaped key off the front of `row`; nullopt when malformed.
 std::optional<std::string> unescape_key(std::string_view& row);
 
-// The id of the version that log entry `index` commits: a UUIDv7 of its stamp whose next 64 free
-// bits are the index. Byte order is commit order, within one millisecond too.
+// Returns the id of the version that log entry `index` commits: a UUIDv7 of the command's timestamp
+// `stamp_ms`, whose next 64 free bits are the index. Byte order is commit order, within one
+// millisecond too.
 VersionId commit_order_id(std::uint64_t stamp_ms, base::LogIndex index);
-// Returns a request id that apply accepts until kRequestMemoryMs after `stamp_ms`.
+// Returns a request id that the state machine accepts until kRequestMemoryMs after `stamp_ms`.
 base::RequestId mint_request_id(std::uint64_t stamp_ms, const base::RequestId& random);
 // The first 48 bits of a UUIDv7: ms since 1970.
 std::uint64_t uuid_ms(std::string_view id);
@@ -135,18 +304,19 @@ std::string bypass_row(const BucketId& bucket, const UserId& user);
 std::string bypasses_of_bucket(const BucketId& bucket);  // prefix
 std::string release_row(const BucketId& bucket, std::uint32_t recoveries);
 std::string releases_of_bucket(const BucketId& bucket);  // prefix
-// The versions of a key newest first. The null version (all zeros) has the last row, all ones, for
-// good: it is replaced in place and found by one read. Its place in time is in its value.
+// The versions of a key sort newest first. The null version (all zeros) always has the last row,
+// all ones: it is replaced in place and found by one read. Its position in time is in its value.
 std::string version_row(const BucketId& bucket, std::string_view key, const VersionId& version);
 std::string version_prefix(const BucketId& bucket, std::string_view key);  // all versions of a key
 std::string versions_of_bucket(const BucketId& bucket);                    // prefix
 std::string current_row(const BucketId& bucket, std::string_view key);
 std::string currents_of_bucket(const BucketId& bucket);  // prefix
-// Of a row of versions or uploads.
+// The object key and the version id or upload id in a row of kVersion or kUpload.
 struct KeyedRow {
     std::string key;
     std::string_view id;  // as stored; valid as long as the row
 };
+// Returns nullopt if the row is malformed.
 std::optional<KeyedRow> split_keyed_row(std::string_view row);
 std::string upload_row(const BucketId& bucket, std::string_view key, const UploadId& upload);
 std::string upload_prefix(const BucketId& bucket, std::string_view key);  // all uploads of a key
@@ -170,14 +340,14 @@ struct DueRow {
     std::string key;
 };
 std::string due_row(const DueRow& due);
-// nullopt: not such a row.
+// Returns nullopt if it is not a row of kDue.
 std::optional<DueRow> parse_due_row(std::string_view row);
 std::string due_since(std::uint64_t due_ms);  // below every row that is due then or later
 std::string blob_row(const BlobId& blob);
 std::string garbage_row(const BlobId& blob);
 std::string garbage_age_row(std::uint64_t since_ms, const BlobId& blob);
 std::string garbage_of_partition(std::uint16_t partition);  // prefix: by age
-// nullopt: not such a row.
+// Returns nullopt if it is not a row of kGarbageByAge.
 std::optional<BlobId> blob_of_age_row(std::string_view row);
 std::string blobs_of_partition(std::uint16_t partition);  // prefix: the live ones
 std::string degraded_row(const BlobId& blob);
@@ -193,7 +363,7 @@ struct Geometry {
     auto operator<=>(const Geometry&) const = default;
 };
 std::string geometry_row(Geometry geometry);
-// nullopt: not such a row.
+// Returns nullopt if it is not a row of kGeometry.
 std::optional<Geometry> geometry_of_row(std::string_view row);
 std::string user_row(const UserId& user);
 std::string user_name_row(std::string_view name);
@@ -202,14 +372,18 @@ std::string credential_row(std::string_view access_key_id);
 // expiry time. So their rows lie together, and the expired ones come first.
 inline constexpr std::string_view kTemporaryKey = "ASIA0";
 std::string temporary_key_prefix(std::uint64_t expires_ms);
-// `caller`: as in proto::KeySession; empty: all of them together.
+// `caller` is KeySession.caller, for whom a temporary key is counted. Empty means all callers.
 std::string session_counts_row(std::string_view caller);
-// `kind`: of proto::Entity. An empty name gives the prefix of the kind.
+// `kind` is a proto::Entity::Kind. An empty name gives the prefix of the kind.
 std::string entity_row(int kind, std::string_view name);
 std::string entity_id_row(std::string_view id);
-// The kinds of rows for replicating settings between sites (site_settings.h). Their values are the
-// name of a bucket, Difference, HeardItem and FollowedMark. In following_row(), an empty name gives
-// the prefix.
+// The kinds of rows in kFollowing (site_settings.h), and their values:
+// - kChangedBucket: the name of a bucket whose settings have changed recently.
+// - kDifference: a Difference, something of the first site that the second has not applied.
+// - kHeard: a HeardItem, one item of settings or identities as received from the first site.
+// - kMark: a FollowedMark, which marks a bucket or an identity that both sites have.
+//
+// In following_row(), an empty name gives the prefix.
 enum class SiteSettingsRow : unsigned char {
     kChangedBucket = 'c',
     kDifference = 'd',
@@ -243,7 +417,8 @@ std::string link_row(std::uint64_t link);
 // A version that is pending on a replication link. `place` is its sort position within its key.
 std::string pending_row(std::uint64_t link, std::string_view key, std::string_view place);
 std::string pending_of_link(std::uint64_t link);  // prefix
-// The two queues of a link. queue_entry_row() is the entry at the position `ticket` in one of them.
+// The two queues of a link: versions that have failed to arrive, and those that wait to be sent.
+// queue_entry_row() is the entry at the position `ticket` in the queue `lane`.
 enum class QueueKind : unsigned char { kFailed = 'f', kWaiting = 'w' };
 std::string queue_entry_row(std::uint64_t link, QueueKind lane, std::uint64_t ticket);
 std::string queue_entries_of_link(std::uint64_t link);  // prefix

@@ -1,8 +1,9 @@
 // Resolves on which disks the shards of a blob (the stored bytes of one object or part) lie
-// (docs/adr/0015). Each blob belongs to a partition. The layout gives each partition an ordered
-// list of disks, its slots, and shard i goes to slot i. A blob that is "not placed" lies outside
-// the layout, as one shard on one node, its holder. The founder is the node that created the
-// cluster. These are pure functions of the metadata rows of a blob and its partition; any thread.
+// (docs/adr/0015). Each blob belongs to a partition, a placement group of blobs. The layout gives
+// each partition an ordered list of disks, its slots or "places", and shard i goes to slot i. A
+// blob that is "not placed" lies outside the layout, as one shard on one node, its holder. The
+// founder is the node that created the cluster. These are pure functions of the metadata rows of a
+// blob and its partition; any thread.
 #pragma once
 
 #include <cstdint>
@@ -44,10 +45,10 @@ struct GeometryEntry {
     proto::GeometryCount count;
 };
 
-// Bytes of the body, as clients know it. What is stored of an encrypted one is longer, and of a
-// compressed one shorter. 0: its row makes no sense.
+// Returns the bytes of the body, as clients know it, or 0 if the row is inconsistent. What is
+// stored of an encrypted body is longer, and of a compressed one shorter.
 std::uint64_t body_length(const proto::Blob& blob);
-// Bytes after compression and before encryption. 0: as above.
+// Returns the bytes after compression and before encryption, or 0 if the row is inconsistent.
 std::uint64_t packed_length(const proto::Blob& blob);
 // Slots that the blob uses: k + m, the first ones of its partition.
 std::uint32_t width_of(const proto::Blob& blob);
@@ -64,16 +65,17 @@ bool is_missing(const proto::Blob& blob, base::Slot slot);
 std::vector<base::DiskId> places_of(const proto::Blob& blob, const PartitionDisks& places,
                                     base::Slot slot, const base::NodeId& founder);
 
-// The layout that applies while there is no row: 1+0, with every partition on the founder. A
-// founder of zeros means that none is recorded yet, and all is on this node.
+// The layout that applies while there is no row: one data shard and no parity, with every partition
+// on the founder. A founder of zeros means that none is recorded yet, and all is on this node.
 proto::Layout first_layout();
 PartitionDisks first_places(const base::NodeId& founder);
 
-// A partition's row. kCorrupt when it is not well formed: no nodes or more than a table has, a node
-// twice, more than kMaxSources, a source of no slot, twice, or that is the slot's node.
+// Parses a partition's row. Fails with kCorrupt if it has no disks or too many, a disk twice, or
+// more than kMaxSources sources, or if a source is of no slot, occurs twice, or is the slot's own
+// disk.
 Result<PartitionDisks> parse_places(std::string_view row);
 std::string row_of(const PartitionDisks& places);
-// The row of the whole layout. kCorrupt: a geometry or a width that cannot be.
+// Parses the row of the whole layout. Fails with kCorrupt if its k, m or width is impossible.
 Result<proto::Layout> parse_layout(std::string_view row);
 
 }  // namespace hamster::meta

@@ -16,9 +16,10 @@ inline constexpr std::uint32_t kFirstLevel = 1;
 // level_table.cc for what it brings.
 inline constexpr std::uint32_t kLevel = 20;
 
-// From this level on, blobs without parity are re-encoded by themselves.
+// From this level on, blobs (stored object bodies) without parity are re-encoded automatically.
 inline constexpr std::uint32_t kAddsParityFrom = 3;
-// From this level on, blobs are counted before the first layout needs it.
+// From this level on, blobs are counted before the first layout (the map of shard positions to
+// disks) needs the counts.
 inline constexpr std::uint32_t kCountsBlobsFrom = 3;
 // From this level on, a member that is leaving and has no place in the layout gets none.
 inline constexpr std::uint32_t kSparesLeavingFrom = 3;
@@ -34,7 +35,8 @@ inline constexpr std::uint32_t kExpiresFrom = 5;
 inline constexpr std::uint32_t kCountsLockTimeFrom = 5;
 // From this level on, bodies can be encrypted.
 inline constexpr std::uint32_t kEncryptsFrom = 5;
-// From this level on, the cluster secret and the CA can be replaced.
+// From this level on, the cluster secret (the key that all members share) and the CA can be
+// replaced.
 inline constexpr std::uint32_t kRotatesFrom = 6;
 
 // From this level on, the cluster can encrypt all bodies, also those that are there already, and
@@ -79,11 +81,12 @@ inline constexpr std::uint32_t kHasFeedFrom = 11;
 // From this level on, versions can be imported and replicated.
 inline constexpr std::uint32_t kTransfersFrom = 12;
 
-// From this level on, two clusters can be paired as sites, a version knows when its tags and locks
-// have changed, and an imported one knows its source.
+// From this level on, two clusters can be paired as sites (the first takes writes, and the second
+// is its read-only replica), a version knows when its tags and locks have changed, and an imported
+// one knows its source.
 inline constexpr std::uint32_t kHasSitesFrom = 13;
-// From this level on, both sites remember across a promotion which changes had not been replicated
-// to the second site.
+// From this level on, both sites remember which changes had not been replicated to the second site,
+// also after that is promoted to be the first.
 inline constexpr std::uint32_t kOutlastsPromotionFrom = 14;
 // From this level on, a second site makes current what is current at the first.
 inline constexpr std::uint32_t kFollowsCurrentFrom = 20;
@@ -104,7 +107,7 @@ inline constexpr std::uint32_t kJudgesForcedDeletesFrom = 14;
 // user or key stay ended, and a shared link has a record of its own kind.
 inline constexpr std::uint32_t kTracksKeysFrom = 14;
 
-// From this level on, a node can have several disks, and there are profiles wider than 4+2.
+// From this level on, a node can have several disks, and the erasure code can be wider than 4+2.
 inline constexpr std::uint32_t kHasDisksFrom = 15;
 // From this level on, a delete can require that nothing of its version has changed
 // (version_mark.h).

@@ -28,14 +28,14 @@ struct Expiry {
 
 // The next four return the earliest expiry by any rule, or nullopt for never.
 
-// Of the newest version of a key, which is no delete marker.
+// For the newest version of a key, which must not be a delete marker.
 std::optional<Expiry> expiry_of(const proto::Lifecycle& rules, std::string_view key,
                                 const proto::Version& newest);
-// Of a delete marker that is the only version of its key.
+// For a delete marker that is the only version of its key.
 std::optional<Expiry> expiry_of_marker(const proto::Lifecycle& rules, std::string_view key,
                                        const proto::Version& marker);
-// Of a version that has been noncurrent since `since_ms`. `newer` is the number of newer noncurrent
-// versions.
+// For a version that has been noncurrent since `since_ms`. `newer` is the number of newer
+// noncurrent versions.
 std::optional<Expiry> expiry_of_noncurrent(const proto::Lifecycle& rules, std::string_view key,
                                            const proto::Version& version, std::uint64_t since_ms,
                                            std::size_t newer);
@@ -61,10 +61,10 @@ std::size_t most_kept(const proto::Lifecycle& rules);
 std::uint64_t next_midnight(const proto::Lifecycle& rules, std::uint64_t ms);
 // The prefix common to all keys that an enabled rule may select; nullopt if there is no such rule.
 std::optional<std::string> common_prefix(const proto::Lifecycle& rules);
-// The time by which objects expire. It is at most a day ahead of lock time (lock_clock.h), so that
-// clocks that jump forward expire little.
+// The time by which objects expire. It is at most a day ahead of `lock_ms`, the clock of object
+// locks that cannot jump (lock_clock.h), so that wall clocks that jump forward expire little.
 std::uint64_t expiry_time(std::uint64_t stamp_ms, std::uint64_t lock_ms);
-// Within the limits that apply counts on.
+// Whether the rules are within the limits that the state machine relies on.
 bool is_valid(const proto::Lifecycle& rules);
 
 }  // namespace hamster::meta

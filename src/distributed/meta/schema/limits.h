@@ -36,7 +36,8 @@ inline constexpr std::uint64_t kFinishedUploadMemoryMs = 24ULL * 60 * 60 * 1000;
 inline constexpr std::size_t kForgetUploadsPerCommand = 16;
 // DeleteBucket aborts the uploads in progress in one batch; with more parts than this it refuses.
 inline constexpr std::size_t kMaxPartsPerBucketDelete = 100'000;
-// A blob must be committed this soon after its shards were sealed; apply refuses later ones.
+// A blob (the stored bytes of one object or part) must be committed this soon after its shards were
+// finished; apply refuses later ones.
 inline constexpr std::uint64_t kCommitWindowMs = 60ULL * 60 * 1000;
 // Shards without metadata are orphans when older than this; leaves room for the window above.
 inline constexpr std::uint64_t kOrphanGraceMs = 2 * kCommitWindowMs;
@@ -49,7 +50,7 @@ inline constexpr std::size_t kMaxHostBytes = 255;       // what a machine calls 
 inline constexpr std::size_t kMaxAddressBytes = 255;    // host:port
 inline constexpr std::size_t kMaxVersionBytes = 64;     // of a node's binary
 inline constexpr std::size_t kMaxSealedKeyBytes = 256;  // a key of 32 bytes, and its seal
-// a key as an external key service wraps it
+// The size of a key after an external key service has wrapped it.
 inline constexpr std::size_t kMaxOutsideKeyBytes = 8192;
 inline constexpr std::size_t kMaxOutsideBytes = 1024;    // the text that identifies that service
 inline constexpr std::size_t kMaxGrants = 100;           // S3: of an ACL
@@ -63,12 +64,13 @@ inline constexpr int kMaxResealed = 1000;       // bodies or secrets in a comman
 inline constexpr std::size_t kMaxResealedRows = 1000;
 // Temporary keys are counted by their expiry, in spans of this length: 432 for the longest life.
 inline constexpr std::uint64_t kSessionSpanMs = 5ULL * 60 * 1000;
-// Slots of a partition, k + m of a blob at most: the widest profile with room above it.
+// The most shard positions (slots) of a placement partition, and so the largest k + m of a blob. It
+// leaves room above the widest erasure code.
 inline constexpr std::size_t kMaxSlots = 32;
 // Former disks that a partition can list (layout.h). They add up when a move begins before the last
 // one has finished.
 inline constexpr std::size_t kMaxSources = 32;
-// The same below level 15. One move of all slots of a wide profile needs more.
+// kMaxSources below format level 15. One move of all slots of a wide erasure code needs more.
 inline constexpr std::size_t kMaxSourcesOfNodes = 8;
 // Blob rows read at a time when those of a store that is older than their counts are counted.
 inline constexpr std::size_t kBlobScanRows = 1000;

@@ -16,7 +16,7 @@ class LockClock {
   public:
     // Reports that lock time is at least `lock_ms` (ms since 1970) at the monotonic time `now`.
     void note(std::uint64_t lock_ms, runtime::Time now);
-    // 0: nothing was noted yet.
+    // Returns lock time at `now`; 0 if note() has not been called yet.
     [[nodiscard]] std::uint64_t at(runtime::Time now) const;
 
   private:

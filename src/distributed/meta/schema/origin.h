@@ -32,14 +32,15 @@ bool looks_foreign(std::string_view origin_version);
 // An empty `origin_version` stands for the null version.
 base::VersionId name_of_origin(std::string_view origin_version);
 base::VersionId name_of(const proto::Version& version);
-// As in Origin: what clients see, but empty for null.
+// Returns the version id that clients see, but empty for the null version.
 std::string shown_id_of(const proto::Version& version);
 // The timestamp at which the version counts as created in the history of its key. DateMap turns it
 // into a date.
 std::uint64_t made_stamp_of(const proto::Version& version);
-// The same before a second site (a read-only replica cluster) moved it up in the order.
+// Returns made_stamp_of() as it was before a second site (a read-only replica cluster) moved the
+// version up in the order.
 std::uint64_t first_made_stamp_of(const proto::Version& version);
-// The place that it had at that time. Its first one, if it was made later.
+// Returns the place that the version had at `stamp_ms`, or its first place if it was made later.
 std::string place_at(const proto::Version& version, std::uint64_t stamp_ms);
 inline bool is_replica(const proto::Version& version) {
     return version.has_origin() && version.origin().way() == proto::Origin::REPLICATION;
@@ -57,17 +58,17 @@ bool is_same_version(const proto::Version& here, const proto::Foreign& foreign, 
 // What is known about where a foreign version belongs among the versions of its key.
 struct PlaceHint {
     base::VersionId by_date;                    // commit_order_id() of its date
-    base::VersionId latest;                     // and of now
+    base::VersionId latest;                     // commit_order_id() of the present time
     std::optional<base::VersionId> older = {};  // the places of its neighbours, if they are here
     std::optional<base::VersionId> newer = {};
 };
 // Chooses a place: between the neighbours if there is one free, and below all versions that are
 // created later. Apply uses it, so every release must compute the same.
 base::VersionId place_for(const PlaceHint& wish);
-// The same for an import: it leaves room for versions that a later import fits in. `below`: the
-// next place in use below `wish.newer`.
+// Like place_for(), for an import: it leaves room for versions that a later import fits in. `below`
+// is the next place in use below `wish.newer`.
 base::VersionId spaced_place_for(const PlaceHint& wish, const base::VersionId& below);
-// The next place below it, if that one is taken.
+// Returns the next place below `place`, for when that one is taken.
 base::VersionId place_below(const base::VersionId& place);
 
 }  // namespace hamster::meta

@@ -21,15 +21,16 @@ inline constexpr int kMaxSettled = 1000;              // items of one SettleCopi
 inline constexpr std::uint32_t kMaxSwept = 2000;      // versions that one SweepLink examines
 inline constexpr std::size_t kMaxFailureBytes = 512;  // of a text for people; the rest is cut off
 inline constexpr std::uint64_t kKeptImports = 20;     // older ones go, with their reports
-inline constexpr std::uint64_t kMaxFindings = 1'000'000;  // that a report lists; more are counted
-inline constexpr int kMaxRowsOfStep = 5000;               // buckets or findings of one StepImport
+// lines that an import's report lists; more are only counted
+inline constexpr std::uint64_t kMaxFindings = 1'000'000;
+inline constexpr int kMaxRowsOfStep = 5000;  // buckets or findings of one StepImport
 // The name of the remote that is the source of the running import. No other one can have it.
 inline constexpr std::string_view kImportSource = "(import)";
 
-// As the name of a webhook.
+// Whether the name is valid: letters, digits, '-', '_' and '.', as for a webhook.
 bool is_remote_name(std::string_view name);
 
-// The numbers of its links, ascending.
+// Returns the numbers of the links that the rules use, ascending.
 std::vector<std::uint64_t> links_of(const proto::Replication& rules);
 // Whether the link must replicate the version. The link to a second site (the cluster's read-only
 // replica) replicates all. No other link replicates a replica, so there are no loops, nor a delete

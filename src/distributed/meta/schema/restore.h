@@ -16,9 +16,10 @@ inline constexpr std::size_t kMaxRunningRestores = 100;  // the status shows all
 inline constexpr int kMaxRestoreStepKeys = 1000;
 inline constexpr int kMaxRestoreStepParts = 20'000;  // more than the largest object has
 inline constexpr int kRestoreNamesKeys = 10;         // skipped keys that the result names
+// The longest text of the point in time, which is kept as the operator typed it.
 inline constexpr std::size_t kMaxRestoreAskedBytes = 100;
 
-// `bytes`: of the version that comes back.
+// Adds the outcome for one key to `counts`. `bytes` is the size of the version that comes back.
 void count_outcome(proto::Restore::Outcome outcome, std::uint64_t bytes,
                    proto::Restore::Counts* counts);
 // Returns what an old version passes on to the new one that restores it: all but its id, date and

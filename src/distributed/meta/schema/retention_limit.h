@@ -17,9 +17,9 @@ namespace hamster::meta {
 // a signature allows.
 inline constexpr std::uint64_t kRetentionLeewayMs = 15 * 60 * 1000;
 
-// Days or years, and at most what a bucket's default can be.
+// Whether the limit is in days or in years, and no longer than a bucket's default can be.
 bool is_valid(const proto::RetentionLimit& limit);
-// 90d, 10y.
+// Parses a text such as "90d" or "10y"; nullopt if it is not a valid limit.
 std::optional<proto::RetentionLimit> parse_retention_limit(std::string_view text);
 std::string text_of(const proto::RetentionLimit& limit);
 
@@ -31,7 +31,7 @@ std::optional<std::string> why_too_long(const proto::ClusterSettings& settings,
 // Whether `wanted` locks the version neither longer nor more strictly than it is locked already.
 // The limit does not apply to such a request.
 bool adds_nothing(const proto::Version& version, const proto::Retention& wanted);
-// For the retention that a bucket's default gives a version that is made now.
+// Shortens to the limit the retention that a bucket's default gives a version that is made now.
 void cut_to_limit(const proto::ClusterSettings& settings, std::uint64_t now_ms,
                   proto::Retention* retention);
 

@@ -1,6 +1,6 @@
-// Lists the metadata rows that contain secrets encrypted under the cluster secret. A rotation of
-// the cluster secret re-encrypts them in this order, and after them the row `trust` (the cluster's
-// CA), which is not listed here. Pure.
+// Lists the metadata rows that contain secrets encrypted under the cluster secret, the key that all
+// members share. A rotation of the cluster secret re-encrypts them in this order, and after them
+// the row `trust` (the cluster's CA), which is not listed here. Pure.
 #pragma once
 
 #include <cstdint>

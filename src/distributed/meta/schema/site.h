@@ -20,7 +20,9 @@ namespace hamster::meta {
 inline constexpr std::string_view kSiteRemote = "(site)";
 inline constexpr int kMaxLeftOut = 1000;      // buckets that are excluded from the pairing
 inline constexpr int kMaxFormerPairings = 8;  // older ones go, with their users
-inline constexpr int kMaxAlterations = 64;  // in SiteNews; each response of a second site has them
+// The most entries in SiteNews for buckets in which a second site has itself removed or changed a
+// version. Each response of a second site carries them.
+inline constexpr int kMaxAlterations = 64;
 inline constexpr std::size_t kMaxSiteReportBytes = 128U << 10U;  // half is for kMaxLeftOut names
 
 inline std::string site_row() { return system_row("site"); }
@@ -32,7 +34,7 @@ inline bool is_first_site(const proto::Site& site) {
            site.role() == proto::Site::HANDED_OVER || site.role() == proto::Site::TAKING_BACK;
 }
 inline bool is_second_site(const proto::Site& site) { return site.role() == proto::Site::SECOND; }
-// It was the first site, and its clients can only read.
+// Whether this cluster was the first site, and its clients can now only read.
 inline bool has_stepped_down(const proto::Site& site) {
     return site.role() >= proto::Site::HANDING_OVER;
 }

@@ -30,6 +30,7 @@ inline constexpr std::uint64_t kChangedBucketsKept = 4096;
 inline constexpr std::string_view kBucketItem = "bucket/";
 inline constexpr std::string_view kKeyItem = "key/";
 
+// The row `Following`: the revision of the settings and identities, and the sum of the digests.
 inline std::string following_head_row() { return system_row("following"); }
 // The list of recently changed buckets is a ring. `number` counts as Following.bucket_changes does.
 inline std::string changed_bucket_row(std::uint64_t number) {
@@ -61,6 +62,8 @@ inline void toggle_digest(std::string* sum, std::string_view digest) {
 inline bool follows_by(const proto::FollowedMark& mark, const proto::Site& site) {
     return is_second_site(site) && mark.pairing() == site.pairing() && !mark.is_kept();
 }
+// Whether this second site holds a complete set of items (a "description") of its present first
+// site.
 inline bool has_whole_description(const proto::Following& head, const proto::Site& site) {
     return is_second_site(site) && head.is_whole() && head.pairing() == site.pairing();
 }

@@ -26,7 +26,8 @@ inline constexpr std::uint32_t kWithheldMarker = 1U << 4U;
 // With kWithheldTags: they would replace those that were set while this site was the first.
 inline constexpr std::uint32_t kWithheldOverOwnTags = 1U << 5U;
 
-// Returns the hash of a pairing's id, which is what rows store. 0 only if `pairing` is not an id.
+// Returns the hash of the id of a pairing (the tie between the two sites), which is what rows
+// store. It is 0 only if `pairing` is not an id.
 std::uint64_t hash_of_pairing(std::string_view pairing);
 // The hash of the pairing in which this cluster is the second site; 0 if there is none.
 std::uint64_t followed_pairing(const proto::Site& site);
@@ -42,14 +43,16 @@ inline bool is_read_only(const proto::Site& site) {
 // The reason to give to clients; empty if the site is not read-only.
 std::string_view why_read_only(const proto::Site& site);
 
-// The Link.pairing that the bucket should have; 0: no such link.
+// Returns the Link.pairing of the link by which the bucket should be sent to the second site; 0 if
+// it should have no such link.
 std::uint64_t wanted_site_link(const proto::Site& site, const proto::Bucket& bucket);
-// Null: there is none.
+// Returns the internal rule that replicates to the second site; null if there is none.
 const proto::Replication::Rule* site_rule_of(const proto::Replication& rules);
 // Returns the rules as clients have set them, without the internal rule for the second site.
 proto::Replication without_site_rule(proto::Replication rules);
 
-// For FromSite.rules: the same at both sites. 0: none of them makes delete markers.
+// Hashes the lifecycle rules for FromSite.rules, with the same result at both sites. Returns 0 if
+// none of them makes delete markers.
 std::uint64_t hash_of_expiries(const proto::Lifecycle& rules);
 
 // At a second site: whether the bucket may hold versions that a first site has had, even if it is
@@ -60,7 +63,8 @@ inline bool keeps_surplus(const proto::Site& site, const proto::BucketCounters& 
 // At a second site: counts the versions that the first site has not sent or offered in this
 // pairing.
 std::uint64_t count_only_here(const proto::Site& site, const proto::BucketCounters& counters);
-// Counts a version that has got, or has lost, this Version.pairing.
+// These two update the count of versions that both sites have, for a version that has got, or has
+// lost, this Version.pairing.
 void add_shared(std::uint64_t pairing, proto::BucketCounters* counters);
 void drop_shared(std::uint64_t pairing, proto::BucketCounters* counters);
 

@@ -23,11 +23,11 @@ class StampClock {
     static constexpr std::int64_t kSpeed = 7;
     static constexpr std::int64_t kOf = 8;
 
-    // A stamp that was given, ms since 1970; more than kMaxMs counts as that.
+    // Records a stamp that a command has got, in ms since 1970. More than kMaxMs counts as kMaxMs.
     void note(std::uint64_t stamp_ms, runtime::Time now);
     // The highest stamp so far.
     [[nodiscard]] std::uint64_t last() const { return last_ms_.load(); }
-    // For a stamp given now: at least last().
+    // Returns the lower bound for a stamp that is given at `now`. It is at least last().
     [[nodiscard]] std::uint64_t at(runtime::Time now) const;
 
   private:

@@ -2,7 +2,8 @@
 // used to rebuild a damaged store and as a backup. The file either contains the rows, or names
 // copies of RocksDB table files (snapshots/table_copies.h). A reader can tell from these files
 // alone whether they are complete and undamaged. Runs on the control loop (the node's Raft thread);
-// rows are read on the thread pool. Format: docs/formats/checkpoints.md.
+// rows are read on the thread pool. A `World` is the clock, disk, network and random source.
+// Format: docs/formats/checkpoints.md.
 #pragma once
 
 #include <atomic>
@@ -43,7 +44,8 @@ struct CheckpointInfo {
     proto::Membership members;
     std::uint64_t stamp_ms = 0;                                // cluster time, ms since 1970
     std::shared_ptr<const proto::TableList> tables = nullptr;  // null: the file has the rows
-    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
+    // how far `stamp_ms` is ahead of the date (schema/date_map.h)
+    std::uint64_t date_offset_ms = 0;
 };
 
 // Like write_checkpoint(), for table files whose copies already lie beside `path`.
@@ -52,7 +54,8 @@ runtime::Task<Result<void>> write_table_list(runtime::Disk* disk, std::string pa
 
 class CheckpointReader {
   public:
-    // kNotFound; kCorrupt; kUnsupported: of a later release.
+    // Fails with kNotFound if there is no such file, with kCorrupt if it is damaged, and with
+    // kUnsupported if a later release wrote it.
     static runtime::Task<Result<std::unique_ptr<CheckpointReader>>> open(runtime::Disk* disk,
                                                                          std::string path);
     [[nodiscard]] const CheckpointInfo& info() const { return info_; }
@@ -85,8 +88,9 @@ class CheckpointReader {
 // Returns the table copies that the checkpoint with the content `file` needs. Verifies nothing.
 std::vector<std::string> copies_named_in(std::string_view file);
 
-// Reads the whole checkpoint. Errors as the reader's; kCorrupt also if it was written with rows
-// missing. Copies of tables were checked for that when they were made, so their checksums suffice.
+// Reads the whole checkpoint. It fails as CheckpointReader does, and with kCorrupt also if the file
+// was written with rows missing. Copies of tables were checked for that when they were made, so
+// their checksums suffice.
 runtime::Task<Result<CheckpointInfo>> verify_checkpoint(runtime::World* world, runtime::Disk* disk,
                                                         std::string path,
                                                         CheckpointThrottle pace = {});

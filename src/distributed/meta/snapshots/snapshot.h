@@ -1,10 +1,11 @@
 // Raft snapshots of the metadata: takes one on the sender, and writes its chunks ("parts",
 // snapshot_part_reader.h) into a new store on the receiver. That runs on the thread pool, so the
-// control loop never blocks on it. A large store is sent as its RocksDB table files instead of row
-// by row (snapshots/table_transfer.h).
+// control loop (the node's Raft thread) never blocks on it. A large store is sent as its RocksDB
+// table files instead of row by row (snapshots/table_transfer.h).
 //
 // Two replicas at the same log entry hold the same rows. So an interrupted transfer can resume
-// where it stopped, as long as the sender still has the snapshot.
+// where it stopped, as long as the sender still has the snapshot. A `World` is the clock, disk,
+// network and random source.
 #pragma once
 
 #include <memory>
@@ -33,7 +34,8 @@ struct OutgoingSnapshot {
     proto::Membership members;
     std::uint64_t stamp_ms = 0;                            // cluster time of that entry
     std::shared_ptr<const PinnedTables> tables = nullptr;  // in place of `rows`
-    std::uint64_t date_offset_ms = 0;  // by which `stamp_ms` is ahead of its date
+    // how far `stamp_ms` is ahead of the date (schema/date_map.h)
+    std::uint64_t date_offset_ms = 0;
 };
 
 // Makes a snapshot of `rows`. `otherwise` is the membership to use if the rows have none, as in a
@@ -46,11 +48,12 @@ class IncomingSnapshot {
   public:
     static runtime::Task<Result<std::unique_ptr<IncomingSnapshot>>> begin(
         runtime::World* world, std::string dir, kv::Options options, proto::SnapshotPart first);
+    // Whether the part belongs to this snapshot.
     [[nodiscard]] bool is_of(const proto::SnapshotPart& part) const;
     // Stores a part. One that does not continue the rows received so far is ignored, and the reply
     // says where to resume. One call at a time.
     runtime::Task<Result<proto::SnapshotReply>> take(proto::SnapshotPart part);
-    // After the last part: durable and complete, or an error.
+    // Call it after the last part. On success the new store is durable and complete.
     runtime::Task<Result<void>> finish();
 
     [[nodiscard]] const raft::Tail& at() const { return at_; }

@@ -1,6 +1,7 @@
 // Reads a snapshot of the metadata in chunks ("parts") of bounded size, on the thread pool, to be
 // sent to another replica or written to a checkpoint. It returns the last part only if no row was
-// missing (store/row_check.h), so that an incomplete copy is never taken for a complete one.
+// missing (store/row_check.h), so that an incomplete copy is never taken for a complete one. A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <atomic>
@@ -20,7 +21,7 @@ class SnapshotPartReader {
 
     // Returns the part that follows the key `after`, which is row number `rows_before`; the first
     // part follows no row. Unless the previous part ended there, all rows up to it are read again.
-    // kCorrupt: the store is damaged. One call at a time.
+    // Fails with kCorrupt if the store is damaged. One call at a time.
     runtime::Task<Result<proto::SnapshotPart>> read(std::uint64_t rows_before, std::string after);
 
   private:

@@ -2,7 +2,8 @@
 // of a large metadata store. The copies lie beside the checkpoint file, in `dir`. Each belongs to
 // one of two sets, called sides, and a checkpoint uses only those of its own side. So the two
 // checkpoints of a node share no file, and a new one reuses the copies of the one that it replaces.
-// Runs on the control loop (the node's Raft thread). Format: docs/formats/checkpoints.md.
+// Runs on the control loop (the node's Raft thread). A `World` is the clock, disk, network and
+// random source. Format: docs/formats/checkpoints.md.
 #pragma once
 
 #include "meta/snapshots/checkpoint_file.h"
@@ -13,9 +14,9 @@ namespace hamster::meta {
 using SharedTableList = std::shared_ptr<const proto::TableList>;
 
 std::string copy_name(std::uint32_t side, const proto::TableList::Table& table);
-// 1 or 2; 0: it is not the name of a copy.
+// Returns 1 or 2, or 0 if `name` is not the name of a copy.
 std::uint32_t side_of_copy(std::string_view name);
-// With a slash at its end, unless it is empty.
+// Returns the directory with a slash at its end, unless it is empty.
 std::string dir_of_checkpoint(std::string_view path);
 kv::PlacedTables placed_copies(runtime::Disk* disk, const std::string& dir,
                                const proto::TableList& list);
@@ -31,9 +32,11 @@ struct CopiedTables {
     proto::TableList list;
     std::uint64_t bytes = 0;  // that were written
     std::uint64_t rows_read = 0;
+    // The check against CopyPlan::newest has failed, so that checkpoint may be damaged.
     bool doubts_newest = false;
 };
-// On success, the copies are durable and verified to be complete. Errors as write_checkpoint()'s.
+// On success, the copies are durable and verified to be complete. It fails as write_checkpoint()
+// does.
 runtime::Task<Result<CopiedTables>> copy_tables(runtime::World* world, std::string dir,
                                                 std::shared_ptr<const PinnedTables> from,
                                                 CopyPlan plan, CheckpointThrottle pace);
@@ -41,7 +44,7 @@ runtime::Task<Result<CopiedTables>> copy_tables(runtime::World* world, std::stri
 // Checks that all copies exist with the right sizes; else kCorrupt. `list` must outlive the task.
 runtime::Task<Result<void>> find_copies(runtime::Disk* disk, std::string dir,
                                         const proto::TableList* list);
-// Reads one, and compares it with the checksum in its name. kCorrupt.
+// Reads one copy, and fails with kCorrupt unless it matches the checksum in its name.
 runtime::Task<Result<void>> verify_copy(runtime::World* world, runtime::Disk* disk,
                                         std::string path, CheckpointThrottle pace = {});
 // Builds a store from the copies, in the directory `store` on the disk of `world`.

@@ -1,7 +1,7 @@
 // A large metadata store goes into checkpoints and Raft snapshots as its RocksDB table files
 // (SSTs), not row by row. This header has what both uses share: pinning the files of the live store
 // so that they are not deleted, and reading and writing such files in pieces. Runs on the control
-// loop (the node's Raft thread).
+// loop (the node's Raft thread). A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <atomic>
@@ -21,8 +21,8 @@ struct PinnedTables {
 // Whether the store is to be copied as table files. Otherwise it is copied row by row.
 bool is_copied_as_tables(runtime::Disk* disk, const std::string& dir, const kv::Store& store,
                          const GroupOptions& options);
-// As take_snapshot(), with `tables` in place of `rows`. It has at least what was applied before the
-// call. `dir` is that of `store`.
+// Like take_snapshot(), but the result has `tables` in place of `rows`. It has at least what was
+// applied before the call. `dir` is the directory of `store`.
 runtime::Task<Result<OutgoingSnapshot>> take_tables(runtime::World* world,
                                                     std::shared_ptr<kv::Store> store,
                                                     std::string dir,
@@ -38,15 +38,15 @@ runtime::Task<void> scrub_tables(runtime::World* world, std::shared_ptr<kv::Stor
                                  std::string dir, const std::atomic<bool>* is_over);
 
 proto::TableList list_of(const kv::TableSet& set);
-// With the names that the files have in a store.
+// Returns the tables of `list`, with the names that the files have in a store.
 std::shared_ptr<kv::TableSet> set_of(const proto::TableList& list);
 
 class TableInput {
   public:
-    // kCorrupt: it is missing, or has not so many bytes.
+    // Fails with kCorrupt if the file is missing, or does not have `bytes` bytes.
     static runtime::Task<Result<TableInput>> open(runtime::Disk* disk, std::string path,
                                                   std::uint64_t bytes);
-    // Fewer than `most` only at the end.
+    // Returns up to `most` bytes, and fewer only at the end of the file.
     runtime::Task<Result<std::string>> read(std::uint64_t offset, std::uint64_t most);
 
   private:

@@ -1,6 +1,7 @@
 // The file that marks a replica as "in doubt" across a restart: its store is damaged, or differs
 // from those of the others. replica/damage_handler.h writes and removes it. A start and the
-// recovery code read it before any replica runs.
+// recovery code read it before any replica runs. A `World` is the clock, disk, network and random
+// source.
 #pragma once
 
 #include <string>

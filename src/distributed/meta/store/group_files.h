@@ -1,5 +1,6 @@
 // Opens the store and the Raft log of the metadata group in the directory `dir`, without starting a
-// replica on them. open_group() and the recovery code use these steps; nothing else should.
+// replica on them. open_group() and the recovery code use these steps; nothing else should. A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <memory>
@@ -25,7 +26,7 @@ struct GroupFiles {
     std::optional<Error> damage;
 };
 
-// kCorrupt when it is the store that is damaged.
+// Opens only the store. Fails with kCorrupt if it is damaged.
 runtime::Task<Result<GroupFiles>> open_store(runtime::World* control, std::string dir,
                                              GroupOptions options);
 // For when open_store() has failed with `damage`: opens the log and a placeholder store, if other
@@ -33,11 +34,11 @@ runtime::Task<Result<GroupFiles>> open_store(runtime::World* control, std::strin
 runtime::Task<Result<GroupFiles>> open_without_store(runtime::World* control, std::string dir,
                                                      GroupOptions options, base::Metrics* metrics,
                                                      Error damage);
-// After open_store().
+// Adds the log to `opened`, which is the result of open_store().
 runtime::Task<Result<GroupFiles>> open_log(runtime::World* control, std::string dir,
                                            GroupOptions options, base::Metrics* metrics,
                                            GroupFiles opened);
-// The store and the log, both as they are.
+// Opens the store and the log, and repairs neither.
 runtime::Task<Result<GroupFiles>> open_files(runtime::World* control, std::string dir,
                                              GroupOptions options, base::Metrics* metrics);
 // Fails with kUnsupported if the store's format level is above `known`: a later release wrote it.

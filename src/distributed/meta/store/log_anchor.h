@@ -20,7 +20,7 @@ namespace hamster::meta {
 // if the rows cannot be read.
 Result<std::optional<proto::Footing>> log_anchor_of(const kv::Snapshot& rows);
 
-// nullopt: there is none that can be used.
+// Returns nullopt if there is no usable anchor.
 runtime::Task<std::optional<proto::Footing>> read_log_anchor(runtime::Disk* disk, std::string dir);
 runtime::Task<Result<void>> write_log_anchor(runtime::Disk* disk, std::string dir,
                                              proto::Footing anchor);

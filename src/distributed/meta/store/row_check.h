@@ -2,7 +2,7 @@
 // only its own rows, because a scan of a damaged store can silently skip rows (docs/adr/0055). The
 // hashes of most rows must add up to the checksum that one row stores (counts/state_sum.h). The
 // tables outside that checksum must match the counts that checksummed rows keep of them.
-// docs/formats/keyspace.md has the rules.
+// docs/formats/keyspace.md has the rules. A `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,8 @@ class RowCheck {
     // After the last row: fails with kCorrupt if the rows are incomplete. `what` names them in the
     // message.
     [[nodiscard]] Result<void> verdict(std::string_view what) const;
-    // The same for rows that were read from `source`. The tables that no other row counts are read
-    // once more. An error marks the source's store as damaged.
+    // Like verdict(), for rows that were read from `source`. The tables that no other row counts
+    // are read once more. An error marks the source's store as damaged.
     [[nodiscard]] Result<void> verify_against_source(const kv::Snapshot& source) const;
 
     [[nodiscard]] std::uint64_t rows() const { return rows_; }
@@ -58,14 +58,17 @@ class RowCheck {
     std::optional<Record> first_record_;
     Record last_record_;
     std::map<std::string, std::uint64_t, std::less<>> delivered_;  // by deliveries_of()
-    Count deliveries_;                                             // that wait
+    Count deliveries_;  // events that are queued for webhooks
+    // The versions that are pending for replication (Table::kOwed), their queue entries
+    // (Table::kTurn), and the lines of import reports.
     Count owed_;
     Count turns_;
     Count findings_;
     std::uint64_t read_twice_ = 0;  // rows that verify_against_source() counts again
 };
 
-// Reads all files and all rows of a store that is not in use yet. kCorrupt, kIo.
+// Reads all files and all rows of a store that is not in use yet. Fails with kCorrupt if it is
+// damaged or incomplete, and with kIo if it cannot be read.
 runtime::Task<Result<void>> verify_store(runtime::World* world, kv::Store* store);
 
 }  // namespace hamster::meta

@@ -14,8 +14,9 @@ namespace hamster::meta {
 Result<std::uint32_t> load_level(const Txn& txn);
 Result<proto::ClusterSettings> load_cluster_settings(const Txn& txn);
 Result<proto::ClusterSecret> load_secret(const Txn& txn);
-// The number of the cluster secret under which everything new is encrypted, and the refusal of a
-// value that is encrypted under another one.
+// present_secret() returns the number of the cluster secret (the key that all members share) under
+// which everything new is encrypted. refuse_secret() is the refusal of a value that is encrypted
+// under another one.
 Result<std::uint32_t> present_secret(const Txn& txn);
 proto::Answer refuse_secret();
 Result<proto::Recoveries> load_recoveries(const Txn& txn);

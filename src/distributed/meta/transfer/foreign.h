@@ -27,11 +27,12 @@ struct ForeignTarget {
 CommandResult add_foreign(Txn& txn, const ForeignTarget& at, proto::Version version,
                           const proto::Foreign& foreign);
 
+// Applies a later change of the tags or locks of a foreign version.
 CommandResult apply_follow_foreign(Txn& txn, const proto::FollowForeign& command);
 
 // place_foreign() and follow_version() are the second halves of the two functions above, for
-// commands that are already validated and permitted. `is_accepted`: the operator has consented to
-// this very change (from_site.h).
+// commands that are already validated and permitted. `is_accepted`: the operator of a second site
+// (a read-only replica cluster) has consented to this very change (from_site.h).
 CommandResult place_foreign(Txn& txn, const ForeignTarget& at, proto::Version version,
                             const proto::Foreign& foreign, bool is_accepted);
 // Which tags and locks of the local version the sender may change or weaken.

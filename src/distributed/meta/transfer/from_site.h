@@ -16,6 +16,7 @@ namespace hamster::meta {
 // must wait for consent.
 Result<bool> admit_from_site(Txn& txn, const ForeignTarget& at, const proto::Foreign& foreign,
                              bool is_accepted, proto::Version* version);
+// Applies the first site's change of `here`, a version that this site has already.
 CommandResult follow_from_site(Txn& txn, const BucketId& bucket, proto::FollowForeign change,
                                proto::Version here, bool is_accepted);
 // Evaluates a withheld change again. After a refusal, the caller can drop its row.

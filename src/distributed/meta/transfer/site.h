@@ -15,6 +15,8 @@ namespace hamster::meta {
 CommandResult apply_change_site(Txn& txn, const proto::ChangeSite& command);
 
 // site_news.cc
+// Whether the command may change the settings and identities that are replicated to a second site
+// (the "description").
 bool may_change_description(const proto::Command& command);
 CommandResult apply_note_site(Txn& txn, const proto::NoteSite& command);
 // Called before every command. Returns a refusal if this site's role forbids it. Reads a row only

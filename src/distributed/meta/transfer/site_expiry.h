@@ -24,6 +24,7 @@ class SiteExpiry {
                const DateMap* dates)
         : rules_(rules), pairing_(pairing), now_ms_(now_ms), dates_(dates) {}
 
+    // Whether the newest version of the key must stay although `rule` would expire it.
     [[nodiscard]] bool keeps_newest(const proto::Version& version,
                                     const proto::Lifecycle::Rule& rule) const;
     // Feeds in the next version of the key, from the newest to the oldest.

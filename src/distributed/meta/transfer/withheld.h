@@ -1,7 +1,7 @@
-// Decides which replicated changes need the operator's consent at a second site, and applies the
-// operator's decisions about those that wait for it (buckets/withheld_rows.h). In all functions,
-// `kinds` is a mask of the kWithheld bits (schema/site_versions.h). Private to apply, the Raft
-// state machine.
+// Decides which replicated changes need the operator's consent at a second site (the read-only
+// replica of another cluster, the first site), and applies the operator's decisions about those
+// that are "withheld" until then (buckets/withheld_rows.h). In all functions, `kinds` is a mask of
+// the kWithheld bits (schema/site_versions.h). Private to apply, the Raft state machine.
 #pragma once
 
 #include <cstdint>

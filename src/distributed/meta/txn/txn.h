@@ -29,8 +29,8 @@ class Txn {
   public:
     struct Times {
         std::uint64_t stamp_ms = 0;
-        std::uint64_t lock_ms = 0;    // as in proto::Applied
-        std::uint64_t clocks_ms = 0;  // as in proto::Command
+        std::uint64_t lock_ms = 0;  // the time by which object locks expire, plus dates.offset_ms()
+        std::uint64_t clocks_ms = 0;  // the median of the voters' clocks; 0 if not known
         DateMap dates = {};
     };
     Txn(WriteBuffer& staging, base::LogIndex index, Times times)
@@ -57,7 +57,7 @@ class Txn {
     [[nodiscard]] std::uint64_t lock_ms() const {
         return counts_lock_time() ? earlier_by(times_.lock_ms, dates().offset_ms()) : date_ms();
     }
-    // Since level 5.
+    // Whether the cluster keeps lock time, as it does since format level 5.
     [[nodiscard]] bool counts_lock_time() const { return times_.lock_ms != 0; }
     void set_lock_ms(std::uint64_t lock_ms) { times_.lock_ms = lock_ms + dates().offset_ms(); }
     // Makes `to_ms` the present date. discard() does not undo it.
@@ -69,7 +69,7 @@ class Txn {
 
     [[nodiscard]] Result<std::optional<std::string>> get(const std::string& row) const;
     [[nodiscard]] Result<bool> exists(const std::string& row) const;
-    // kContradiction when the row does not parse.
+    // Returns nullopt if there is no such row. Fails with kContradiction if it does not parse.
     template <class Message>
     [[nodiscard]] Result<std::optional<Message>> load(const std::string& row) const {
         TRY_ASSIGN(const RowValue* const found, find(row));
@@ -103,17 +103,18 @@ class Txn {
         std::string key;
         std::string value;
     };
-    // Of rows_before(), those in [from, to), at most `limit`.
+    // Returns at most `limit` rows of rows_before() in [from, to).
     [[nodiscard]] Result<std::vector<Row>> scan(std::string_view from, std::string_view to,
                                                 std::size_t limit) const;
 
-    // Since level 2.
+    // Whether this replica maintains the checksum of the state, as it does if it knows format level
+    // 2.
     [[nodiscard]] bool keeps_sum() const { return staging_.level() > kFirstLevel; }
     // How the changes alter the checksum of the state (state_sum.h).
     [[nodiscard]] Result<std::uint64_t> change_of_sum() const;
     // Forgets every change so far: the command was refused.
     void discard();
-    // Range erasures write through to the store.
+    // Stages the changes in the WriteBuffer. Range erasures write through to the store.
     Result<void> commit();
 
     // Returns the kContradiction error for this row.
@@ -153,7 +154,7 @@ class Txn {
     void join();
     // Never null; valid until the next change or scan.
     [[nodiscard]] Result<const RowValue*> find(const std::string& row) const;
-    // The same as it was before this command.
+    // Like find(), but returns the row as it was before this command.
     [[nodiscard]] Result<const RowValue*> find_before(const std::string& row) const;
     Result<void> update_census();
     [[nodiscard]] bool was_scanned(std::string_view row) const;

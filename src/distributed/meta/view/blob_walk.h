@@ -1,6 +1,7 @@
-// Pages through the metadata rows of live blobs in key order: by partition, then by id. A blob is
-// the stored bytes of one object or part, and is live while something refers to it. Background work
-// such as repair uses these scans. They only read a view, and may run on any thread.
+// Pages through the metadata rows of live blobs in key order: by partition (placement group), then
+// by id. A blob is the stored bytes of one object or part, and is live while something refers to
+// it. Background work such as repair uses these scans. They only read a view (a read snapshot of
+// the metadata), and may run on any thread.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +30,7 @@ Result<std::vector<BlobEntry>> blobs_between(const View& view, std::uint16_t fir
 // the same form as those of blobs. Fewer mean that the end is reached.
 Result<std::vector<base::BlobId>> ids_in(const View& view, Table table, std::uint16_t partition,
                                          std::optional<base::BlobId> after, std::size_t limit);
-// As View::blobs_of(), but only those with missing slots.
+// Like View::blobs_of(), but returns only blobs with a shard that has not been written.
 Result<std::vector<BlobEntry>> degraded_in(const View& view, std::uint16_t partition,
                                            std::optional<base::BlobId> after, std::size_t limit);
 

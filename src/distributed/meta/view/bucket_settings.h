@@ -14,7 +14,8 @@
 
 namespace hamster::meta {
 
-// What a second site does when the first site changes the setting.
+// What a second site (a read-only replica cluster) does when the first site, which takes the
+// writes, changes the setting.
 enum class AtSecondSite : std::uint8_t {
     // The change waits for the operator, unless sites/harmless.cc finds it harmless.
     kNeedsConsent,

@@ -1,5 +1,5 @@
 // Looks up the compression mode for new object bodies in a bucket, and converts modes to and from
-// the names that operators use. Any thread.
+// the names that operators use. Any thread. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@ namespace hamster::meta {
 // The bucket's own mode, else the cluster's. It reads one row at most.
 Result<proto::Compression::Mode> compression_of(const View& view, const proto::Bucket& bucket);
 
-// off, on or also-encrypted.
+// Returns "off", "on" or "also-encrypted".
 std::string_view name_of_compression(proto::Compression::Mode mode);
 std::optional<proto::Compression::Mode> parse_compression(std::string_view name);
 

@@ -3,7 +3,8 @@
 // ahead after a recovery, so that no number is ever used for two records. Any thread. Format:
 // docs/formats/feed.md.
 //
-// A row that cannot be parsed gives kContradiction; other errors are those of the store.
+// A row that cannot be parsed gives kContradiction; other errors are those of the store. A `View`
+// is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +27,7 @@ struct FeedEntry {
 
 // Returns nullopt if the cluster's format level is too low to have a feed.
 Result<std::optional<proto::FeedHead>> feed_head(const View& view);
-// nullopt: the feed has no such record.
+// Returns nullopt if the feed has no such record.
 Result<std::optional<FeedEntry>> feed_entry(const View& view, std::uint64_t sequence);
 
 // Iterates over the records. After an unreadable row it continues with the next one.

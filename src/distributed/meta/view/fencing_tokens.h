@@ -1,7 +1,8 @@
 // Reads fencing tokens (`Baton` in the schema), and builds the commands that replace them. The
 // sender and the receiver of replication advance a shared token together. A clone of the sender,
 // such as a restored backup that runs beside the original, falls out of step, and the receiver
-// refuses it. Each token is a row of the metadata. Protocol: docs/formats/replicas.md.
+// refuses it. Each token is a row of the metadata. A `View` is a read snapshot of the metadata.
+// Protocol: docs/formats/replicas.md.
 #pragma once
 
 #include <cstddef>
@@ -32,6 +33,8 @@ std::string fencing_token_row(std::string_view name);
 // Returns an empty message if there is no such token.
 Result<proto::Baton> fencing_token_named(const View& view, std::string_view name);
 Result<std::vector<proto::Baton>> fencing_tokens_of_kind(const View& view, std::string_view kind);
+// Returns the command that stores `next` as the token `name`, if that still has the value of
+// `instead_of`.
 proto::Command put_baton(std::string_view name, proto::Baton next, const proto::Baton& instead_of);
 // Returns the command that gives kMoveFencingToken a new value. If apply refuses it, somebody else
 // has just done the same.

@@ -1,6 +1,7 @@
 // Queries about imports, the jobs that copy buckets from another S3 store, and about their reports.
-// A report has one entry for each bucket, and a list of findings. Imports are identified by number.
-// The queries only read a view, and may run on any thread.
+// A report has one entry for each bucket, and a list of "findings": lines that each note one thing,
+// such as a version that was left out. Imports are identified by number. The queries only read a
+// view (a read snapshot of the metadata), and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,7 @@
 
 namespace hamster::meta {
 
-// The newest first. Only that one can be running.
+// Returns the imports, the newest first. Only the newest can be running.
 Result<std::vector<proto::Import>> imports(const View& view, std::size_t limit);
 Result<std::optional<proto::Import>> import_job(const View& view, std::uint64_t number);
 // In name order, starting after `after`.

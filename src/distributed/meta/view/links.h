@@ -1,6 +1,7 @@
 // Queries about bucket replication. A remote is another S3 store that is registered here. A link
 // connects a local bucket with one bucket of a remote, and has a queue of the versions that are
-// pending for it (`Owed` in the schema). The queries only read a view, and may run on any thread.
+// pending for it (`Owed` in the schema). The queries only read a view (a read snapshot of the
+// metadata), and may run on any thread.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ namespace hamster::meta {
 Result<std::vector<proto::Remote>> remotes(const View& view);
 Result<std::optional<proto::Remote>> remote_named(const View& view, std::string_view name);
 
-// Of all buckets, oldest first.
+// Returns the links of all buckets, oldest first.
 Result<std::vector<proto::Link>> all_links(const View& view);
 Result<std::optional<proto::Link>> link_numbered(const View& view, std::uint64_t number);
 // Whether something that cannot be replicated has happened here since the link's last full
@@ -33,8 +34,8 @@ struct PendingEntry {
     // For View::version().
     [[nodiscard]] VersionId id() const;
 };
-// Returns the entries of the waiting or of the failed queue in order, starting after the queue
-// position `after`.
+// Returns the entries of the queue `lane` (the waiting or the failed versions) in order, starting
+// after the queue position `after`.
 Result<std::vector<PendingEntry>> pending_in_queue_order(const View& view, const proto::Link& link,
                                                          QueueKind lane, std::uint64_t after,
                                                          std::size_t limit);

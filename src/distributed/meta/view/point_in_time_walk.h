@@ -1,7 +1,8 @@
 // Iterates over the keys of a bucket, deleted ones included, and tells which version of each was
 // current at a given time. Point-in-time restores use it. A key costs a few reads, however many
 // versions it has. The exception is a bucket in which a second site (a read-only replica cluster)
-// has reordered versions: there all later versions are read. Any thread.
+// has reordered versions: there all later versions are read. Any thread. A `View` is a read
+// snapshot of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -33,7 +34,7 @@ class PointInTimeWalk {
     // outlive it.
     PointInTimeWalk(const View* view, const BucketId& bucket, std::string_view prefix);
 
-    // Both go forward only.
+    // These two move past a key, and past all keys with a prefix. They never go back.
     void skip_key(std::string_view key);
     void skip_prefix(std::string_view prefix);
     // Returns the current key; nullopt at the end.

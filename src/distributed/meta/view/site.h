@@ -1,6 +1,7 @@
 // Reads this cluster's role in a site pairing (two clusters, of which the first takes writes and
 // the second is its read-only replica), and the frequently changing status of that pairing
-// (`SiteNews` in the schema). Each query reads one row. Any thread.
+// (`SiteNews` in the schema). Each query reads one row. Any thread. A `View` is a read snapshot of
+// the metadata.
 #pragma once
 
 #include "meta/schema/site.h"

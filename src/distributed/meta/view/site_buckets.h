@@ -1,7 +1,7 @@
 // Queries for a second site, the read-only replica of another cluster (the first site). They list
 // the replicated changes that are withheld until the operator consents, because they could unlock,
 // expire or publish a version, and the versions that only this site has. At any other site the
-// results are empty. Any thread.
+// results are empty. Any thread. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ Result<std::vector<proto::SiteBucket>> site_buckets(const View& view);
 // Returns the kinds of changes to which the operator has consented in advance for this bucket.
 Result<proto::Allowance> allowance_of(const View& view, const BucketId& bucket);
 
-// Buckets in which changes wait, and in which some were refused. It reads one row for each.
+// The numbers of buckets in which changes wait, and in which some were refused. withheld_counts()
+// reads one row for each.
 struct WithheldCounts {
     std::uint64_t waiting = 0;
     std::uint64_t refused = 0;

@@ -2,7 +2,7 @@
 // to the second, its read-only replica. The second site stores the items that it has received
 // (`HeardItem` in the schema), marks the local buckets and identities that are replicated
 // (`FollowedMark`), and lists what it has not applied and shows to its operator (`Difference`). Any
-// thread. Format: docs/formats/description.md.
+// thread. A `View` is a read snapshot of the metadata. Format: docs/formats/description.md.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,8 @@
 
 namespace hamster::meta {
 
-// At either site, `revision` grows with each change of settings and identities.
+// Returns the row that summarizes this replication. At either site, its `revision` grows with each
+// change of settings and identities.
 Result<proto::Following> following(const View& view);
 // Whether a second site has applied all that it can of the last complete set of items (the
 // "description"), and has counted the rest. It reads two rows.
@@ -28,7 +29,7 @@ Result<bool> has_followed(const View& view);
 // Returns the received items in name order, starting after `after`.
 Result<std::vector<proto::HeardItem>> received_items(const View& view, const std::string& after,
                                                      std::size_t limit);
-// The same with only the names and digests.
+// Like received_items(), but the items have only their names and digests.
 Result<std::vector<proto::HeardItem>> received_digests(const View& view, const std::string& after,
                                                        std::size_t limit);
 Result<std::optional<proto::HeardItem>> received_item(const View& view, const std::string& name);

@@ -1,5 +1,6 @@
 // Queries about the storage usage (objects and bytes) and the quotas of buckets and of their
-// owners. They read counters that apply maintains, and never scan object versions. Any thread.
+// owners. They read counters that apply maintains, and never scan object versions. Any thread. A
+// `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +24,7 @@ struct OwnerUsage {
     UserId owner;
     proto::Usage usage;
 };
-// Those with a bucket or a quota, in id order.
+// Returns the usage of the users that have a bucket or a quota, in id order.
 Result<std::vector<OwnerUsage>> usage_of_owners(const View& view, std::optional<UserId> after,
                                                 std::size_t limit);
 // Visits every bucket, in id order. Do not call it on an event loop.
@@ -34,7 +35,7 @@ Result<proto::UsageProgress> usage_progress(const View& view);
 // which object locks expire.
 Result<bool> is_usage_due(const View& view, std::uint64_t lock_ms);
 
-// Empty if there is none.
+// These two return an empty message if there is no quota.
 Result<proto::Quota> quota_of(const View& view, const BucketId& bucket);
 Result<proto::Quota> quota_of(const View& view, const UserId& user);
 Result<bool> has_any_quota(const View& view);
@@ -45,7 +46,8 @@ struct QuotaEntry {
     proto::Quota quota;
     UsageAmount used;
 };
-// Those of buckets, then those of users. `after`: a `place`, or empty.
+// Returns the quotas of buckets, then those of users. `after` is the `place` of the last entry of
+// the previous page, or empty.
 Result<std::vector<QuotaEntry>> list_quotas(const View& view, std::string_view after,
                                             std::size_t limit);
 

@@ -18,8 +18,8 @@ namespace hamster::meta {
 
 class VersionWalk {
   public:
-    // `snapshot` must outlive it. It sees no row after the keys with `prefix`. `only_heads`: as in
-    // ListQuery.
+    // `snapshot` must outlive it. It sees no row after the keys with `prefix`. With `only_heads`, a
+    // version may lack its parts after the first (outline.h).
     VersionWalk(const kv::Snapshot& snapshot, const BucketId& bucket, std::string_view prefix = {},
                 bool only_heads = false)
         : snapshot_(snapshot),
@@ -44,7 +44,8 @@ class VersionWalk {
     // The single steps of next(), for callers that skip rows.
     kv::Iterator& rows() { return *it_; }
     [[nodiscard]] const std::string& key() const { return key_; }
-    // The row's key is another one than that of the entry before.
+    // Whether the current row belongs to another object key than the previous entry. If so, call
+    // enter_key() before take().
     Result<bool> at_new_key();
     Result<void> enter_key();
     // The next entry of the key; nullopt when the row is one that was listed already.

@@ -4,7 +4,9 @@
 // does, or if a row cannot be parsed.
 //
 // A blob holds the bytes of one object or part. It is live while something refers to it, and
-// garbage afterwards. The "level" is the format level: what all nodes of the cluster can read.
+// garbage afterwards. A partition is a placement group of blobs, and the layout maps its shard
+// positions to disks. A stamp is the timestamp of a command. The "level" is the format level: what
+// all nodes of the cluster can read.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +52,7 @@ struct UploadEntry {
 };
 
 // One page of a listing. `prefixes` are common prefixes; entries and prefixes together count
-// towards the limit. `truncated` with the position to go on from.
+// towards the limit. If `truncated` is set, there is more, and the listing continues after `last`.
 template <class Entry>
 struct Page {
     std::vector<Entry> entries;
@@ -95,13 +97,14 @@ class View {
     [[nodiscard]] const kv::Snapshot& rows() const { return *snapshot_; }
 
     [[nodiscard]] Result<std::optional<proto::Bucket>> bucket(std::string_view name) const;
-    // In name order, `owner` nullopt: all.
+    // Returns the buckets of `owner`, or all if that is nullopt, in name order.
     [[nodiscard]] Result<std::vector<proto::Bucket>> buckets(std::optional<base::UserId> owner,
                                                              std::string_view prefix,
                                                              std::string_view after,
                                                              std::size_t limit) const;
+    // Fails with kNotFound if there is no such bucket.
     [[nodiscard]] Result<proto::BucketCounters> counters(const BucketId& bucket) const;
-    // nullopt: nobody has set it.
+    // Returns nullopt if the setting is not set.
     [[nodiscard]] Result<std::optional<proto::BucketSetting>> setting(
         const BucketId& bucket, proto::BucketSetting::SettingCase kind) const;
 
@@ -130,8 +133,8 @@ class View {
     [[nodiscard]] Result<std::optional<proto::Upload>> upload(const BucketId& bucket,
                                                               std::string_view key,
                                                               const base::UploadId& id) const;
-    // Also of an upload that was completed a while ago. nullopt: there is none, or it began below
-    // level 7.
+    // Returns the request that began an upload, also of one that was completed a while ago. Returns
+    // nullopt if there is no such upload, or it began below level 7.
     [[nodiscard]] Result<std::optional<proto::UploadStart>> upload_start(
         const BucketId& bucket, std::string_view key, const base::UploadId& id) const;
     // Part numbers > `after`, ascending.
@@ -151,10 +154,11 @@ class View {
     // out, because repair and garbage collection must get past them.
     [[nodiscard]] Result<std::vector<BlobEntry>> degraded(std::optional<BlobId> after,
                                                           std::size_t limit) const;
-    // Likewise, live blobs that are to be re-encoded with more shards.
+    // Like degraded(), for live blobs that got fewer data shards than intended because too few
+    // disks were available. They are to be re-encoded with more.
     [[nodiscard]] Result<std::vector<BlobEntry>> narrowed(std::optional<BlobId> after,
                                                           std::size_t limit) const;
-    // Likewise, live blobs whose loss the operator has accepted.
+    // Like degraded(), for live blobs whose loss the operator has accepted.
     [[nodiscard]] Result<std::vector<BlobEntry>> lost_blobs(std::optional<BlobId> after,
                                                             std::size_t limit) const;
     // What was done about a version that was lost; nullopt: nothing.
@@ -174,23 +178,24 @@ class View {
     // is when the layout has a row, geometries() is empty.
     [[nodiscard]] Result<bool> counts_blobs() const;
     [[nodiscard]] Result<std::vector<GeometryEntry>> geometries() const;
-    // Never absent: first_layout() without a row.
+    // Returns first_layout() if the layout has no row.
     [[nodiscard]] Result<proto::Layout> layout() const;
     // The disks of a partition (< 4096). Without a row it is first_places(): the node that founded
     // the cluster, or zeros if there is none yet.
     [[nodiscard]] Result<PartitionDisks> places(std::uint16_t partition) const;
-    // The same of the partitions from `first` to before `end`, at a fraction of the cost.
+    // Returns places() of the partitions in [first, end), at a fraction of the cost of single
+    // calls.
     [[nodiscard]] std::vector<Result<PartitionDisks>> places_of(std::uint16_t first,
                                                                 std::uint16_t end) const;
     struct GarbageEntry {
         base::BlobId blob;
         proto::Garbage garbage;
     };
-    // Garbage rows in blob id order, after `after`; as above without those that cannot be read.
+    // Returns garbage blobs in id order, after `after`. Rows that cannot be read are left out.
     [[nodiscard]] Result<std::vector<GarbageEntry>> garbage(std::optional<base::BlobId> after,
                                                             std::size_t limit) const;
-    // The same of one partition, oldest first, as far as it became garbage before `before_ms`,
-    // behind `after`. Without what became garbage below level 4.
+    // Returns the blobs of one partition that became garbage before `before_ms`, oldest first,
+    // after `after`. It leaves out what became garbage below level 4.
     [[nodiscard]] Result<std::vector<GarbageEntry>> old_garbage(
         std::uint16_t partition, std::uint64_t before_ms, const std::optional<GarbageEntry>& after,
         std::size_t limit) const;
@@ -206,9 +211,10 @@ class View {
     // only just.
     [[nodiscard]] Result<std::uint64_t> sessions_of(std::string_view caller,
                                                     std::uint64_t now_ms) const;
-    // All but the temporary ones, in id order.
+    // Returns all access keys but the temporary ones, in id order.
     [[nodiscard]] Result<std::vector<proto::Credential>> long_term_credentials() const;
-    // The same of one user. It reads those of all users, so do not call it on an event loop.
+    // Returns the long-term keys of one user. It reads those of all users, so do not call it on an
+    // event loop.
     [[nodiscard]] Result<std::vector<proto::Credential>> credentials_of(base::UserId user) const;
     [[nodiscard]] Result<std::optional<proto::User>> user(const base::UserId& id) const;
     [[nodiscard]] Result<std::optional<proto::User>> user_by_name(std::string_view name) const;
@@ -217,7 +223,7 @@ class View {
     // users may differ in nothing else, and then the exact one is found.
     [[nodiscard]] Result<std::optional<proto::Entity>> entity(proto::Entity::Kind kind,
                                                               std::string_view name) const;
-    // Not of users.
+    // Finds a group, role, policy or provider, but no user.
     [[nodiscard]] Result<std::optional<proto::Entity>> entity_by_id(std::string_view id) const;
     [[nodiscard]] Result<std::vector<proto::Entity>> entities(proto::Entity::Kind kind) const;
     [[nodiscard]] Result<std::size_t> count_entities(proto::Entity::Kind kind) const;
@@ -249,13 +255,16 @@ class View {
     // In id order; at most kMaxTokens, expired and used ones among them.
     [[nodiscard]] Result<std::vector<proto::JoinToken>> tokens() const;
     [[nodiscard]] Result<std::optional<proto::JoinToken>> token(const TokenId& id) const;
+    // The cluster's CA, and the id of the node that created the cluster; nullopt until they are
+    // recorded.
     [[nodiscard]] Result<std::optional<proto::Trust>> trust() const;
-    // The cluster secret under which new secrets are encrypted. Without a row it is the first one,
-    // which has no mark.
+    // Identifies the cluster secret (the key that all members share) under which new secrets are
+    // encrypted. Without a row it is the first one, which has no fingerprint (`mark`).
     [[nodiscard]] Result<proto::ClusterSecret> cluster_secret() const;
     // The rotation of the cluster secret or of the CA that is under way.
     [[nodiscard]] Result<std::optional<proto::Rotation>> rotation() const;
-    // A secret that is still sealed under another cluster secret, and what it is sealed for.
+    // A secret that is still encrypted ("sealed") under another cluster secret, and what it is
+    // sealed for.
     struct OldSecret {
         std::string sealed;
         std::string context;
@@ -280,9 +289,10 @@ class View {
         proto::Bypass bypass;
     };
     [[nodiscard]] Result<std::vector<BypassEntry>> bypasses(const BucketId& bucket) const;
-    // When the operator let versions of the bucket be removed again, oldest first.
+    // Each time that the operator allowed deletes in the bucket again after a recovery had blocked
+    // them (schema/held_buckets.h), oldest first.
     [[nodiscard]] Result<std::vector<proto::BucketRelease>> releases(const BucketId& bucket) const;
-    // Without `newest`: the cluster knows of no backup of its metadata.
+    // The result has no `newest` if the cluster knows of no backup of its metadata.
     [[nodiscard]] Result<proto::BackupState> backup_state() const;
     // The cluster's format level; kFirstLevel and no release without a row.
     [[nodiscard]] Result<proto::Level> level() const;
