@@ -1,11 +1,12 @@
 // The master keys for server-side encryption. Each encrypted object body has its own data key,
 // which is stored "sealed" (encrypted) under a master key; see docs/formats/encryption.md. The
-// master keys are stored in the metadata, themselves either sealed under the cluster secret or
-// wrapped by an external key service.
+// master keys are stored in the metadata, themselves either sealed under the cluster secret (the
+// key that all members share) or wrapped by an external key service.
 //
 // Each master key has versions. The newest one seals new data keys, and older ones stay until
 // nothing needs them. An externally wrapped key is unwrapped ("unlocked") at its first use, and
-// then cached in memory. Each method says on which threads it may be called.
+// then cached in memory; a version that is usable here is "open". Each method says on which threads
+// it may be called. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <atomic>
@@ -44,19 +45,23 @@ struct LockedVersion {
 // The state of the master keys on this node.
 struct KeyStatus {
     std::vector<LockedVersion> locked;
-    std::string lack;                       // why it cannot encrypt new objects; empty: it can
-    std::vector<std::string> under_old;     // names of keys that need an older wrapper
-    std::vector<std::string> under_secret;  // that the cluster secret seals, in spite of wrapper()
-    std::string locked_secret;              // as SecretRing::why_locked()
+    std::string lack;                    // why it cannot encrypt new objects; empty: it can
+    std::vector<std::string> under_old;  // names of keys that need an older wrapper
+    // Names of keys that are still sealed under the cluster secret although there is a wrapper().
+    std::vector<std::string> under_secret;
+    std::string locked_secret;  // why a cluster secret cannot be decrypted here, or empty
 
-    // Completes "this node cannot open "; empty: it can open all.
+    // Returns text that completes the sentence "this node cannot open "; empty if all keys are
+    // open.
     [[nodiscard]] std::string first_locked() const;
     [[nodiscard]] const LockedVersion* find(std::string_view name, std::uint32_t number) const;
 };
 
 class KeyRing {
   public:
-    // The pointers outlive it. Without wrappers, `control` may be null.
+    // `metadata` is the Raft group of the metadata. `wrappers` are the external key services, and
+    // `control` is the clock, disk and network of the control loop; without wrappers it may be
+    // null. The pointers must outlive this object.
     KeyRing(meta::Group* metadata, crypto::KeySource* random, const crypto::SecretRing* secrets,
             crypto::KeyWrappers wrappers = {}, runtime::World* control = nullptr)
         : metadata_(metadata),
@@ -70,8 +75,9 @@ class KeyRing {
     // The external key service that wraps new master keys, or null if there is none.
     [[nodiscard]] const crypto::KeyWrapper* wrapper() const { return wrappers_.present.get(); }
     [[nodiscard]] const crypto::KeyWrappers& wrappers() const { return wrappers_; }
-    // Whether all new objects are encrypted. An explicit setting decides. Without one, configuring
-    // an external master key turns it on, as soon as all nodes have that key.
+    // Whether all new objects are encrypted, according to `view`, a read snapshot of the metadata.
+    // An explicit setting decides. Without one, configuring an external master key turns it on, as
+    // soon as all nodes have that key.
     [[nodiscard]] Result<bool> encrypts_all(const meta::View& view) const;
     void note_all_have_wrapper(bool do_all) { do_all_have_wrapper_ = do_all; }
 
@@ -85,12 +91,13 @@ class KeyRing {
     // do.
     runtime::Task<Result<void>> unlock(meta::View view, std::string master,
                                        std::uint32_t number = kNewest) const;
-    // Tries the same for all of them. Control loop.
+    // Tries to unlock all master keys. Control loop only.
     runtime::Task<void> unlock_all(meta::View view) const;
-    // These three: any thread.
+    // The next three may be called on any thread.
     [[nodiscard]] bool is_open(const proto::MasterKey::Version& version) const;
+    // Returns the state of all master keys on this node.
     [[nodiscard]] Result<KeyStatus> survey(const meta::View& view) const;
-    // Why one of them is not open here; empty: all are.
+    // Returns why some version of a master key is not open here; empty if all are open.
     [[nodiscard]] std::string locked(const meta::View& view) const;
 
     // The next three need the master key unlocked, and fail with kUnavailable otherwise.
@@ -109,11 +116,12 @@ class KeyRing {
     // Call it before seal(), from any loop. It unlocks the master key, and creates the cluster's
     // own one if `view` has none.
     runtime::Task<Result<void>> prepare(meta::View view, std::string master = {});
-    // kAlreadyExists, kNotFound.
+    // Creates a master key. Fails with kAlreadyExists if the name is taken. If `through` is not
+    // null, the command is proposed through it, so that the audit log names who requested it.
     runtime::Task<Result<void>> create(std::string name, meta::Group* through = nullptr);
     // Adds a new version. Fails with kPrecondition if bodies need a version that cannot be unlocked
     // here. `is_lost` overrides that: such a version stays, and its data keys are resealed if it is
-    // ever unlocked.
+    // ever unlocked. `through` is as in create().
     runtime::Task<Result<void>> rotate(std::string name, bool is_lost = false,
                                        meta::Group* through = nullptr);
 
@@ -122,7 +130,7 @@ class KeyRing {
         std::uint32_t number = 0;
         crypto::HmacKey key;
     };
-    // The newest one. Its row is read once after each change of master keys.
+    // Returns the newest version. Its row is read once after each change of master keys.
     [[nodiscard]] Result<OpenVersion> present(const std::string& name) const;
     [[nodiscard]] Result<crypto::HmacKey> master(const proto::MasterKey& key,
                                                  std::uint32_t number) const;
@@ -132,24 +140,25 @@ class KeyRing {
     [[nodiscard]] std::optional<crypto::HmacKey> remembered(const proto::Seal& seal) const;
     // Whether the key has been unlocked here, and no unlocking has failed.
     [[nodiscard]] bool is_in_use(const std::string& master) const;
-    // Empty: it is open, or has not been tried yet.
+    // Returns empty if the version is open, or has not been tried yet.
     [[nodiscard]] std::string why_locked(const std::string& name,
                                          const proto::MasterKey::Version& version) const;
     [[nodiscard]] std::string why_cannot_encrypt(const proto::MasterKey& key) const;
     [[nodiscard]] bool needs_older_wrapper(const proto::MasterKey::Version& version) const;
     struct Opened {
         crypto::Key256 key;
-        bool is_by_older = false;  // of the wrappers
+        bool is_by_older = false;  // an older wrapper has unwrapped it, not the present one
     };
-    // Control loop.
+    // These three run on the control loop. The first two return true or an error, never false.
+    // unlock_in_turn() needs unlocking_ to be held.
     runtime::Task<Result<bool>> unlock_here(std::string name,
                                             proto::MasterKey::Version version) const;
     runtime::Task<Result<bool>> unlock_in_turn(std::string name,
                                                proto::MasterKey::Version version) const;
     runtime::Task<Result<Opened>> unwrap(proto::MasterKey::Version version) const;
-    // Control loop. `key` wrapped outside of the cluster.
+    // Wraps `key` with the external key service. Control loop only.
     runtime::Task<Result<proto::PutMasterKey>> wrap_outside(crypto::Key256 key);
-    // `key` sealed under the cluster secret.
+    // Seals `key` under the cluster secret.
     [[nodiscard]] proto::PutMasterKey wrap_here(const crypto::Key256& key, std::string_view name,
                                                 std::uint32_t number) const;
     runtime::Task<Result<proto::Answer>> add_version(std::string name, std::uint32_t number,
@@ -163,7 +172,7 @@ class KeyRing {
     std::atomic<bool> do_all_have_wrapper_ = false;
     mutable runtime::Semaphore unlocking_{1};  // one request to a key service at a time
     mutable std::mutex mutex_;
-    // What was wrapped outside, by its wrapped form. Guarded by mutex_.
+    // The keys that an external service has unwrapped, by their wrapped form. Guarded by mutex_.
     mutable std::map<std::string, Opened> opened_;
     // The newest version of each master key that was used, by name. Guarded by mutex_.
     struct Newest {

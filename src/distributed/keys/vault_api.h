@@ -54,12 +54,13 @@ class VaultApi {
 
     // Returns the token. A token file is read each time, because Vault Agent may replace it.
     runtime::Task<Result<std::string>> token(runtime::World* world) const;
-    // `path`: below /v1/. Without a body it is a GET. Always with the same `world`, which outlives
-    // this. Ends in bounded time.
+    // Sends one request to `path`, which is below /v1/. Without a body it is a GET. `world` (the
+    // clock, disk and network) must be the same in all calls, and outlive this object. Ends in
+    // bounded time.
     runtime::Task<Result<VaultResponse>> ask(runtime::World* world, std::string token,
                                              std::string path,
                                              std::optional<boost::json::object> body);
-    // `operation` of the transit engine with the key of the settings.
+    // Calls `operation` of the transit engine, such as "decrypt", with the key of the settings.
     runtime::Task<Result<VaultResponse>> call_transit(runtime::World* world, std::string operation,
                                                       boost::json::object body);
 

@@ -40,6 +40,7 @@ class VaultLease {
 
   private:
     bool is_in_file_;
+    // When the token was created, as far as is known.
     std::int64_t born_s_;
     bool is_renewable_ = true;
     bool is_at_limit_ = false;  // the last renewal did not put off the end

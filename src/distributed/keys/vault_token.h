@@ -1,6 +1,7 @@
 // Keeps the node's Vault token alive: it renews the token, and raises an alarm when the token is
 // about to expire or is refused. A running node has its master keys in memory, so without the alarm
-// the problem would show only when the next start fails. It must be used on one event loop.
+// the problem would show only when the next start fails. It must be used on one event loop. A
+// `World` is the clock, disk, network and random source.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@ class VaultToken {
 
     // The text of the alarm, or "" if there is none.
     [[nodiscard]] const std::string& alarm() const { return alarm_; }
-    // As KeyServiceState::token_end_ms.
+    // When the token expires unless it is renewed, in ms since 1970; 0 if never, or unknown.
     [[nodiscard]] std::uint64_t end_ms() const { return end_ms_; }
     // Whether Vault accepted the token at the last check, and the token has no limit on its number
     // of uses.
@@ -32,10 +33,12 @@ class VaultToken {
   private:
     // Returns true if the token has changed.
     runtime::Task<Result<bool>> read_token(runtime::World* world);
-    // kDenied: Vault does not take the token.
+    // Looks the token up in Vault, and renews it if that is due. Fails with kDenied if Vault does
+    // not accept the token.
     runtime::Task<Result<void>> look(runtime::World* world);
     runtime::Task<Result<void>> renew(runtime::World* world);
     void note_facts(const VaultResponse& answer, runtime::Clock* clock);
+    // Updates alarm_ and end_ms_.
     void judge(runtime::Clock* clock);
     [[nodiscard]] std::string reason_for_alarm(runtime::Clock* clock) const;
 
