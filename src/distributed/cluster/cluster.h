@@ -1,7 +1,8 @@
 // The cluster module as one node runs it: the connections to the other members, the cluster port,
-// and the background jobs that manage membership, layout and certificates. The node constructs it,
-// attaches the metadata replica and the shard server, calls open(), and must await stop() before
-// destroying it. Use it only on the control loop, the thread that runs Raft.
+// and the background jobs that manage membership, certificates and the layout (the map of shards to
+// disks). The node constructs it, attaches the metadata replica and the shard server, calls open(),
+// and must await stop() before destroying it. Use it only on the control loop, the node's event
+// loop for Raft and background work.
 #pragma once
 
 #include <memory>
@@ -24,7 +25,9 @@ namespace hamster::cluster {
 
 class Cluster {
   public:
-    // The pointers must outlive this object.
+    // `control` is the clock, disk, network and random source of the control loop. `acquaintances`
+    // is the saved list of members, and `epoch` the node's recovery epoch (identity/epoch.h). The
+    // pointers must outlive this object.
     Cluster(runtime::World* control, jobs::Runner* runner, const Links::Loops& loops,
             crypto::KeySource* keys, Secrets* secrets, NodeId self, Credentials credentials,
             proto::Acquaintances acquaintances, proto::Epoch epoch);
@@ -40,7 +43,8 @@ class Cluster {
         links_.attach(guard);
     }
     [[nodiscard]] CopyGuard* copy_guard() const { return copy_guard_; }
-    // Whether this node has the cluster secret that encrypts the secrets in its metadata.
+    // Whether this node has the cluster secret, the key that all members share and that encrypts
+    // the secrets in the metadata.
     [[nodiscard]] bool has_secret() const { return has_secret_; }
 
     // Listens on the cluster port at `listen` and starts the jobs. `self` describes this node.
@@ -63,13 +67,15 @@ class Cluster {
     }
     // This node's row in the metadata, or else the record that it got when it joined, or nullptr.
     [[nodiscard]] const proto::Node* self() const { return roster_.find(self_); }
-    // Where this node is reached; after open().
+    // The address at which other members reach this node. Valid after open().
     [[nodiscard]] const std::string& address() const { return address_; }
-    // The format level according to the local metadata. Valid after attach().
+    // The format level (which formats all nodes can read) according to the local metadata. Valid
+    // after attach().
     [[nodiscard]] std::uint32_t level() const { return replica_->level(); }
-    // See Links::wrong_cluster_notice().
+    // Why this node must not serve clients (identity/wrong_cluster.h); empty if it may.
     [[nodiscard]] std::string wrong_cluster_notice() const { return links_.wrong_cluster_notice(); }
-    // The first member. It holds the blobs from before the first layout that name no holder.
+    // The node that created the cluster. A blob (the stored bytes of one object or part) that was
+    // written before the first layout and names no node is stored there.
     [[nodiscard]] NodeId founder() const { return founder_; }
 
   private:
@@ -85,7 +91,7 @@ class Cluster {
     bool has_secret_ = true;
     const NodeId self_;
     proto::Acquaintances known_members_;  // the members, as last saved in cluster.acquaintances
-    bool is_keeping_ = false;             // that file is being written
+    bool is_keeping_ = false;             // whether that file is being written
     NodeId founder_;
     std::string address_;
     Roster roster_;

@@ -1,6 +1,7 @@
 // The callbacks and settings that a node gives to its `Cluster`. Through them the cluster module,
 // which lies below the node in the order of modules, reads the node's health and notifies it of
-// events. All callbacks are called on the control loop.
+// events. All callbacks are called on the control loop (the node's event loop for Raft and
+// background work).
 #pragma once
 
 #include <functional>
@@ -16,13 +17,14 @@
 
 namespace hamster::cluster {
 
-// Where a member gets its master key from, as it has reported in proto::Health.
+// Where a member gets its master key from, as it has reported in proto::Health. A "wrapper" is what
+// encrypts master keys; see crypto::KeyWrapper.
 struct NodeKeys {
-    std::string node;  // its name
-    bool is_heard = true;
-    std::string wrapper{};
-    std::string old_wrapper{};
-    std::string sample{};
+    std::string node;           // its name
+    bool is_heard = true;       // false: it does not respond, and the rest is empty
+    std::string wrapper{};      // wraps new master keys; empty: the cluster secret does
+    std::string old_wrapper{};  // only unwraps master keys; empty: there is none
+    std::string sample{};       // an unused key that `wrapper` has wrapped; may be empty
 };
 
 struct NodeHooks {
@@ -30,17 +32,21 @@ struct NodeHooks {
     // Returns the shards that this node has lost. Must not block.
     std::function<proto::ShardGaps()> gaps = [] { return proto::ShardGaps(); };
     // Durably records that this node will never again run a release below the requested format
-    // level. Fails with kPrecondition if the node cannot promise that, or not now.
+    // level (the version of the formats that all nodes can read). Fails with kPrecondition if the
+    // node cannot promise that, or not now.
     std::function<runtime::Task<Result<void>>(proto::PromiseRequest)> promise;
+    // Returns whether the operator wants the cluster to stay at its current format level.
     std::function<runtime::Task<bool>()> holds_level;
     // Called when this node's row, as of the given log index, matches its configuration.
     std::function<runtime::Task<void>(base::LogIndex)> on_known;
-    // Called when the node has met a later recovery epoch and must restart; see rejoin.h.
+    // Called when the node learns that it has missed a `hamster recover`, and must restart; see
+    // identity/rejoin.h.
     std::function<void()> on_superseded;
     std::uint32_t level = meta::kLevel;  // the highest format level that this release knows
-    // Returns the fingerprints of root's key pairs; see root_mark() in root_keys.h.
+    // Returns the fingerprints of the root user's key pairs; see root_mark() in trust/root_keys.h.
     std::function<std::vector<std::string>()> root_marks;
-    // Computes the proof that is sent when dialing a node of a cluster; see root_keys.h.
+    // Computes the proof of root's key pair that is sent when dialing this node of this cluster;
+    // see seeker_mark() in trust/root_keys.h.
     std::function<std::string(const base::ClusterId&, const base::NodeId&)> seeker_mark;
     // Root's first key pair encrypts node.key, with `root_rounds` of PBKDF2; see KeySealing.
     std::function<RootPair()> root_pair;
@@ -52,7 +58,9 @@ struct NodeHooks {
     // difference.
     std::function<std::string(std::vector<NodeKeys>)> compare_keys;
     std::function<void(std::string)> on_key_difference;
-    bool is_like_minio = false;  // nodes that join inherit it: node::Identity
+    // Whether `hamster server` has created the store, so that MinIO's environment variables apply.
+    // Nodes that join inherit it.
+    bool is_like_minio = false;
 };
 
 }  // namespace hamster::cluster

@@ -1,12 +1,13 @@
 // The discovery protocol of nodes that were started with `-peers`: one request and response on the
-// cluster port, by which a node learns whether a peer is empty or a member, and can get a join
-// token.
+// cluster port, by which a node learns whether a peer is empty (belongs to no cluster yet) or a
+// member, and can get a join token.
 //
 // Neither side has a certificate that the other trusts, so both authenticate by an HMAC with the
-// join secret. The request's HMAC covers the server's TLS certificate, and the response's covers
-// the request. So a man in the middle can relay neither, and a client without the secret gets
-// nothing to guess it from. The wire format is in docs/formats/cluster-requests.md. Runs on the
-// control loop.
+// join secret, which the operator gives to all peers. The request's HMAC covers the server's TLS
+// certificate, and the response's covers the request. So a man in the middle can relay neither, and
+// a client without the secret gets nothing to guess it from. The wire format is in
+// docs/formats/cluster-requests.md. Runs on the control loop (the node's event loop for Raft and
+// background work).
 #pragma once
 
 #include <cstdint>
@@ -25,8 +26,8 @@ namespace hamster::cluster {
 // Derives the HMAC key from the join secret, with `rounds` rounds of PBKDF2.
 crypto::Key256 peer_key(std::string_view join_secret, std::uint32_t rounds);
 
-// Verifies a request. `certificate` is this server's, in DER. kDenied: the client has another
-// secret.
+// Verifies a request, and returns its content. `certificate` is this server's, in DER. Fails with
+// kDenied if the client has another secret.
 Result<proto::PeerQuestion> open_question(const crypto::Key256& key, const std::string& certificate,
                                           const proto::PeerMessage& question);
 // Builds the response. An error is not authenticated, because it only makes the client wait.
@@ -44,7 +45,7 @@ class DiscoveryClient {
     DiscoveryClient(runtime::World* control, crypto::KeySource* keys, const crypto::Key256& key)
         : control_(control), keys_(keys), key_(key) {}
 
-    // All at once; in the order of `addresses`.
+    // Queries all addresses in parallel, and returns the responses in the same order.
     runtime::Task<std::vector<PeerResponse>> ask_all(std::vector<std::string> addresses);
     runtime::Task<PeerResponse> ask(std::string address, proto::PeerQuestion question);
 

@@ -1,8 +1,9 @@
 // Serves discovery requests (discovery.h) on a node that is already a member. It tells a peer that
-// knows the join secret which cluster this is, and gives an empty peer a join token. If a member
-// that is down has the same address as that peer, the peer replaces it and takes over its name.
-// That is allowed only while every object is readable without the old member, because its disk may
-// merely be unmounted. Use it only on the control loop.
+// knows the join secret which cluster this is, and gives an empty peer (one that belongs to no
+// cluster yet) a join token. If a member that is down has the same address as that peer, the peer
+// replaces it and takes over its name. That is allowed only while every object is readable without
+// the old member, because its disk may merely be unmounted. Use it only on the control loop (the
+// node's event loop for Raft and background work).
 #pragma once
 
 #include <functional>
@@ -20,10 +21,11 @@ class DiscoveryServer {
   public:
     struct Setting {
         std::optional<crypto::Key256> key = {};  // from the join secret; if absent, all are refused
+        // Returns whether this node is still waiting for its new cluster to be complete.
         std::function<bool()> is_forming = {};
     };
 
-    // The pointers outlive it.
+    // `group` is the Raft group of the metadata. The pointers must outlive this object.
     DiscoveryServer(meta::Group* group, Links* links, JoinServer* join_server,
                     ClusterController* controller, NodeId self, Setting setting)
         : group_(group),
@@ -37,6 +39,7 @@ class DiscoveryServer {
 
   private:
     runtime::Task<Result<proto::PeerAnswer>> invite(proto::PeerAnswer answer, proto::Node joiner);
+    // Checks that the member `old` may be replaced, and renames it if it has `wanted_name`.
     runtime::Task<Result<void>> make_way(proto::Node old, std::string wanted_name);
 
     meta::Group* group_;
@@ -54,8 +57,8 @@ Result<void> judge_replacement(const proto::ClusterStatus& status, const proto::
 // Strips the suffix that a member's name gets when its replacement takes over the name.
 std::string without_retired_mark(const std::string& name, const NodeId& node);
 
-// The member whose place `joiner` takes: it has the same address, and no successor. Null: there is
-// none, or `joiner` has been admitted before. Pure.
+// Returns the member that `joiner` replaces: it has the same address, and no successor. Returns
+// null if there is none, or if `joiner` has been admitted before. Pure.
 const proto::Node* predecessor_of(const proto::Node& joiner,
                                   const std::vector<proto::Node>& members);
 

@@ -1,7 +1,8 @@
 // Listens on the cluster port of a node that belongs to no cluster yet, and responds to its peers
 // that the node is empty (discovery.h). The bootstrap with `-peers` relies on this response, so the
 // node must neither found nor join a cluster while the listener is open. Await stop() before
-// destroying it. Use it only on the control loop.
+// destroying it. Use it only on the control loop (the node's event loop for Raft and background
+// work).
 #pragma once
 
 #include <memory>
@@ -22,6 +23,7 @@ class EmptyNodeServer {
     runtime::Task<void> stop() { return port_.stop(); }
 
     [[nodiscard]] const EmptySelf& self() const { return self_; }
+    // Uses the peers' responses to find out which entry of the peer list is this node.
     void look_for_self(const std::vector<PeerResponse>& heard) {
         self_ = find_self(*peers_, self_, heard);
     }

@@ -1,7 +1,8 @@
 // Decides how nodes that were started with `-peers` bootstrap a cluster. From the responses of its
-// peers (discovery.h), an empty node decides whether to wait, to join, or to found the cluster. A
-// new member decides whether the cluster is complete and may serve clients. The functions are pure.
-// docs/adr/0040-peers-form-one-cluster.md explains why no second cluster can be founded.
+// peers (discovery.h), an empty node (one that belongs to no cluster yet) decides whether to wait,
+// to join, or to found the cluster. A new member decides whether the cluster is complete and may
+// serve clients. The functions are pure. docs/adr/0040-peers-form-one-cluster.md explains why no
+// second cluster can be founded.
 #pragma once
 
 #include <string>
@@ -28,15 +29,16 @@ struct EmptySelf {
 // node.
 EmptySelf find_self(const PeerList& peers, EmptySelf self, const std::vector<PeerResponse>& heard);
 
+// The node is to join the cluster that these peers are members of.
 struct JoinPeers {
     base::ClusterId cluster;
     std::vector<std::string> members;  // their addresses
-    bool is_forming = false;
+    bool is_forming = false;           // that cluster does not serve clients yet
 };
 // Every peer is empty, and this node is first in the list. It may found the cluster if a second
 // round, begun after this one ended, returns the same ids: then all were empty at the same time.
 struct AllEmpty {
-    std::vector<std::string> spells;
+    std::vector<std::string> spells;  // EmptySelf::spell of each peer
 };
 using EmptyStep = std::variant<WaitForPeers, JoinPeers, AllEmpty>;
 // `heard` has the responses of all `peers`, in their order, and of the node's own address. The node
@@ -44,7 +46,7 @@ using EmptyStep = std::variant<WaitForPeers, JoinPeers, AllEmpty>;
 EmptyStep next_empty_step(const PeerList& peers, const EmptySelf& self,
                           const std::vector<PeerResponse>& heard);
 
-// The address of a peer whose cluster has formed, and is not `cluster`. Empty: there is none.
+// Returns the address of a peer whose cluster has formed and is not `cluster`, or an empty string.
 std::string who_serves_another(const base::ClusterId& cluster,
                                const std::vector<PeerResponse>& heard);
 
@@ -55,8 +57,9 @@ using FormingStep = std::variant<WaitForPeers, HasFormed, AllJoined>;
 FormingStep next_forming_step(const base::ClusterId& cluster,
                               const std::vector<PeerResponse>& heard);
 
-// Whether the members have their slots and votes, so that the first object gets its redundancy.
-// `waited` is the time since all have joined; the conditions are relaxed as it grows.
+// Whether the members have their slots (shard positions in the layout) and votes, so that the first
+// object gets its redundancy. `waited` is the time since all have joined; the conditions are
+// relaxed as it grows.
 bool is_ready_to_serve(const proto::ClusterStatus& status, runtime::Micros waited);
 
 }  // namespace hamster::cluster

@@ -18,8 +18,9 @@ inline constexpr std::size_t kMaxPeers = 256;
 inline constexpr std::size_t kMinJoinSecretBytes = 16;
 
 struct PeerList {
-    std::vector<std::string> addresses;  // host:port, sorted, each once; the first one founds
-    std::string secret;                  // empty: this node answers no peer
+    // host:port, sorted and unique; the first one founds the cluster
+    std::vector<std::string> addresses;
+    std::string secret;  // empty: this node answers no peer
 
     [[nodiscard]] bool has(std::string_view address) const;
     [[nodiscard]] std::string text() const;  // the addresses, with commas
@@ -31,7 +32,8 @@ struct PeerList {
     [[nodiscard]] std::string name_of(std::string_view entry) const;
 };
 
-// -peers: addresses between commas or spaces. One without a port has kUsualClusterPort.
+// Parses the value of `-peers`: addresses that are separated by commas or spaces. An address
+// without a port gets kUsualClusterPort.
 Result<std::vector<std::string>> parse_peers(std::string_view text);
 
 }  // namespace hamster::cluster

@@ -1,7 +1,8 @@
 // Reads and writes the marker files by which a node detects that its data directory is a copy, such
 // as a restored backup. disk.birth records its own inode, so it stops matching when it is copied.
-// The other two files mark the directory as a copy or as isolated. Each disk has its own markers.
-// `CopyGuard` acts on them; docs/formats/data-directory.md has the format.
+// The other two files mark the directory as a copy, or as an isolated copy, which connects only to
+// other isolated copies. Each disk has its own markers. `CopyGuard` acts on them;
+// docs/formats/data-directory.md has the format.
 #pragma once
 
 #include <cstdint>
@@ -26,9 +27,10 @@ struct CopyFacts {
     std::string original_address = {};  // as passed to mark_copy()
     std::uint64_t mark = 1;             // identifies the copy; stable across restarts; never 0
 };
-// Changes nothing.
+// Reads the marker files, and changes nothing.
 runtime::Task<Result<CopyFacts>> read_copy_facts(runtime::Disk* disk);
 
+// `original_address` is the cluster address of the node from which the copy was made.
 runtime::Task<Result<void>> mark_copy(runtime::Disk* disk, std::string_view original_address);
 runtime::Task<Result<void>> mark_isolated(runtime::Disk* disk);
 // Marks the directory as the original. A crash during the call never turns an original into a copy.

@@ -1,6 +1,7 @@
 // Keeps a node that runs on a copy of a data directory, such as a restored backup, from acting as
 // the original (docs/adr/0069). It controls the egress gate, which jobs must pass before they send
-// anything out of the cluster. Use it only on the control loop. The states are:
+// anything out of the cluster. Use it only on the control loop (the node's event loop for Raft and
+// background work). The states are:
 //
 //   kOriginal   The gate is open.
 //   kCopied     The gate is closed until the node meets a member that is an original, or the
@@ -31,6 +32,7 @@ class CopyGuard {
         std::string former_address = {};  // where other members know it; empty: there are none
         std::string address = {};         // its configured address; empty: unchanged
         bool is_recovered = false;        // this start completes a `hamster recover`
+        // Opens the node's encrypted key file; see trust/sealed_file.h.
         Unsealer unsealer = {};
     };
 
@@ -42,7 +44,9 @@ class CopyGuard {
     runtime::Task<Result<void>> examine(Start start);
     // Called with the state that a member has sent in its handshake.
     void meet(rpc::Provenance theirs);
+    // Fails with kPrecondition if the node runs with -isolated, which rules out confirm_move().
     [[nodiscard]] Result<void> may_confirm() const;
+    // Implements `hamster confirm-move`: durably makes this copy the original, and opens the gate.
     runtime::Task<Result<void>> confirm_move();
     // Call after the last write before shutdown, so that a snapshot from this run counts as a copy.
     runtime::Task<void> note_stop();
@@ -55,6 +59,7 @@ class CopyGuard {
     [[nodiscard]] const jobs::EgressGate* egress_gate() const { return &egress_gate_; }
 
   private:
+    // Whether this copy must be isolated, for example because the original is still running.
     runtime::Task<bool> must_keep_apart(Start start, std::string original_address);
     void become_original();
     runtime::Task<Result<void>> note_original();
@@ -63,8 +68,8 @@ class CopyGuard {
     runtime::World* control_;
     rpc::Provenance provenance_;
     std::uint64_t mark_ = 0;
-    bool has_flag_ = false;
-    bool is_noted_ = false;
+    bool has_flag_ = false;       // the node was started with -isolated
+    bool is_noted_ = false;       // the marker files say that this is the original
     runtime::Semaphore turn_{1};  // serializes writes of the marker files
     jobs::EgressGate egress_gate_;
 };

@@ -33,8 +33,8 @@ enum class EpochOrder : std::uint8_t {
     // Split brain: each side has changes that the other lacks, so the operator must choose.
     kSplitBrain,
 };
-// Compares two different epochs. `changed_ms` is the cluster time of the last change of an object
-// here.
+// Compares two different epochs. `changed_ms` is when an object was last changed in this node's
+// metadata, by the cluster's clock.
 EpochOrder compare_epochs(const rpc::Epoch& ours, const rpc::Epoch& theirs,
                           std::uint64_t changed_ms);
 

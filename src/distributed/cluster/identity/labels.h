@@ -11,19 +11,19 @@
 
 namespace hamster::cluster {
 
-// -node: 1 to 63 of [A-Za-z0-9._-].
+// Parses `-node`: 1 to 63 characters of [A-Za-z0-9._-].
 Result<std::string> parse_node_name(std::string_view text);
-// -zone: the same; empty: none.
+// Parses `-zone`, which has the form of a node name. An empty text means no zone.
 Result<std::string> parse_zone(std::string_view text);
-// -host: 1 to 255 of the same characters.
+// Parses `-host`: 1 to 255 characters of [A-Za-z0-9._-].
 Result<std::string> parse_host(std::string_view text);
-// -capacity, in bytes: a whole number, not 0, and a unit. KB, MB, GB, TB and PB count in thousands,
-// KiB to PiB in 1024s; B or nothing: bytes. Case does not matter.
+// Parses `-capacity` into bytes: a positive integer and a unit. KB to PB are powers of 1000, KiB to
+// PiB are powers of 1024, and B or no unit means bytes. Case does not matter.
 Result<std::uint64_t> parse_capacity(std::string_view text);
 
-// -listen: host:port, or :port for all addresses.
+// Parses `-listen`: host:port, or :port for all addresses.
 Result<std::string> parse_listen(std::string_view text);
-// -advertise: host:port.
+// Parses `-advertise`: host:port.
 Result<std::string> parse_advertise(std::string_view text);
 
 }  // namespace hamster::cluster

@@ -1,8 +1,9 @@
 // The state of a node that rejoins its cluster after it has missed a `hamster recover` or lost its
-// metadata (docs/adr/0029). When the node meets a later recovery epoch (epoch.h), it stops taking
-// part in Raft, and its next start moves its metadata aside. It then serves its shards, but stays
-// out of Raft until the leader confirms that it was removed from the Raft configuration, so that
-// its forgotten votes no longer count. Use it only on the control loop.
+// metadata (docs/adr/0029). When the node meets a later recovery epoch (the history since a
+// `hamster recover`; see epoch.h), it stops taking part in Raft, and its next start moves its
+// metadata aside. It then serves its shards, but stays out of Raft until the leader confirms that
+// it was removed from the Raft configuration, so that its forgotten votes no longer count. Use it
+// only on the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -22,10 +23,12 @@ class Rejoin {
     Rejoin(runtime::World* control, proto::Epoch epoch)
         : control_(control), epoch_(std::move(epoch)) {}
 
-    // `call` runs once, when this node meets a later epoch. For `changed_ms` see compare_epochs().
+    // `call` runs once, when this node meets a later epoch. `changed_ms` returns when an object was
+    // last changed here, for compare_epochs().
     void watch(std::function<void()> call, std::function<std::uint64_t()> changed_ms);
 
     [[nodiscard]] const proto::Epoch& epoch() const { return epoch_; }
+    // Whether this node still waits for the leader's permission to take part in Raft again.
     [[nodiscard]] bool is_returning() const { return epoch_.state() != proto::Epoch::TAKING_PART; }
     // Whether this node may send and receive Raft messages.
     [[nodiscard]] bool takes_part() const { return !is_returning() && !later_; }
@@ -44,6 +47,7 @@ class Rejoin {
     runtime::Task<void> stop();
 
   private:
+    // A member that was met in another epoch.
     struct Other {
         std::string note;
         runtime::Time met_at;

@@ -5,7 +5,8 @@
 //
 // The evidence is a handshake from the other cluster that names the member it expects here. It is
 // believed only if it proves the same root key pair (root_keys.h). Only a single-node cluster stops
-// serving; others raise an alarm. Use it only on the control loop.
+// serving; others raise an alarm. Use it only on the control loop (the node's event loop for Raft
+// and background work).
 #pragma once
 
 #include <functional>
@@ -19,12 +20,14 @@ namespace hamster::cluster {
 
 class WrongCluster {
   public:
+    // Computes the proof of root's key pair for a cluster and a node; see seeker_mark().
     using Mark = std::function<std::string(const base::ClusterId&, const base::NodeId&)>;
-    // The finding expires this long after the last such handshake.
+    // notice() becomes empty this long after the last such handshake.
     static constexpr runtime::Micros kHolds = std::chrono::minutes(10);
 
     explicit WrongCluster(Mark mark) : mark_(std::move(mark)) {}
 
+    // Records the handshake of a node of another cluster, if its proof is valid.
     void hear(const rpc::Hello& hello, runtime::Time now);
     // Tells the operator which member the other cluster expects here, and what to do. Empty if
     // none.

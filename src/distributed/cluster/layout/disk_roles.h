@@ -1,8 +1,8 @@
 // The part of the layout policy (layout_policy.h) that deals with single disks: it classifies each
 // disk, and plans the steps that replace a disk or rebuild a dead one on the others. A "place" is
-// one slot of one partition in the placement table, and the "holders" are the disks that are to
-// have places. The code is pure and may run on any thread. The reasons are in
-// docs/adr/0079-slots-name-disks.md.
+// one slot (shard position) of one partition (placement group of blobs) in the placement table, and
+// the "holders" are the disks that are to have places. The code is pure and may run on any thread.
+// The reasons are in docs/adr/0079-slots-name-disks.md.
 #pragma once
 
 #include <map>
@@ -22,7 +22,8 @@ struct DiskRole : LayoutDisk {
     bool has_places = false;
     const DiskRole* heir = nullptr;  // the active disk that replaces it
 
-    // The disk is dead. Its places go only to disks that can take them without harm.
+    // Whether the disk is dead and still has places. They go only to disks that can take them
+    // without harm.
     [[nodiscard]] bool awaits_rebuild() const { return is_dead && has_places && !leaving; }
     // Whether it yields to its replacement. It keeps its places until that disk can take them.
     [[nodiscard]] bool makes_way() const {
@@ -31,6 +32,7 @@ struct DiskRole : LayoutDisk {
 };
 using Roles = std::vector<const DiskRole*>;
 
+// Converts the disks to the input of the placement module.
 std::vector<placement::Node> as_holders(const Roles& disks);
 
 class DiskRoles {
@@ -41,16 +43,20 @@ class DiskRoles {
     DiskRoles& operator=(const DiskRoles&) = delete;
 
     [[nodiscard]] const Roles& all() const { return all_; }  // by id
+    // The disks that have places in the table.
     [[nodiscard]] const std::set<DiskId>& placed() const { return placed_; }
     // Whether the table still has places on disks that were removed as lost.
     [[nodiscard]] bool has_slots_on_lost_disks() const { return !lost_disks_.empty(); }
     [[nodiscard]] bool has_places(const NodeId& node) const { return placed_nodes_.contains(node); }
     // For a disk that is being drained or replaced: whether no shard remains to be fetched from it.
     [[nodiscard]] bool is_empty(const DiskRole& disk) const;
-    // The first that awaits_rebuild(); null: none.
+    // Returns the first disk that awaits_rebuild(), or null.
     [[nodiscard]] const DiskRole* dead() const;
 
+    // Plans to remove a replaced disk that is no longer needed. The step is empty if there is none.
     [[nodiscard]] LayoutStep dismiss_replaced() const;
+    // Plans to give all places of a disk to its replacement, if that is ready, has no places yet
+    // and is about as large. The step is empty if there is no such disk.
     [[nodiscard]] LayoutStep hand_places_over() const;
     // While there is a dead(): moves as many places as possible to `holders`, from dead disks and
     // from all others that are not holders.

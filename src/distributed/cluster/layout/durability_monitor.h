@@ -1,10 +1,11 @@
-// Keeps the durability report (durability.h: how many failures the blobs survive) current on all
-// nodes.
+// Keeps the durability report (durability.h: how many failures the blobs, the stored bytes of
+// objects and parts, survive) current on all nodes.
 //
 // Every node counts the blobs in its metadata, so that a new leader has the counts at once. Each
 // node reports its missing shards ("gaps") in its health responses. The leader computes the report
 // and sends it with its next health request. A report that is not refreshed expires, so a stale one
-// is never shown. Use it only on the control loop.
+// is never shown. Use it only on the control loop (the node's event loop for Raft and background
+// work).
 #pragma once
 
 #include <functional>
@@ -41,22 +42,24 @@ class DurabilityMonitor {
     void answer(const NodeId& from, const proto::HealthRequest& request, proto::Health* health);
     void hear(const NodeId& node, proto::Health* health);
 
-    // On any node: the leader's result, some seconds old at most. nullptr: there is none.
+    // Returns the leader's report, which is at most some seconds old, or nullptr if there is none.
+    // Works on any node.
     [[nodiscard]] const proto::Durability* latest() const;
-    // On the leader: the result of this moment, or why there is none.
+    // On the leader: computes the current report. If it cannot, the field `unknown` says why.
     runtime::Task<proto::Durability> now();
-    // On the leader: what can be read now, and could not without these nodes. kUnavailable: not
-    // known.
+    // On the leader: returns how much data can be read now, but could not without these nodes.
+    // Fails with kUnavailable if that is not known.
     runtime::Task<Result<proto::Durability::Amount>> unreadable_without(std::set<NodeId> nodes);
     // On the leader: what each node has said last about the shards that it has lost.
     [[nodiscard]] std::map<NodeId, proto::ShardGaps> gaps() const;
 
   private:
+    // The gaps that one node has last reported.
     struct Heard {
         proto::ShardGaps gaps;
         bool has_unnamed_gaps = false;  // of an older release, which only says how many
         std::map<base::DiskId, proto::ShardGaps>
-            by_disk{};  // in place of `gaps`, if it tells of disks
+            by_disk{};  // replaces `gaps` if the node reports by disk
     };
     // The inputs of a result, to detect whether it must be computed again.
     struct Inputs {
@@ -89,7 +92,7 @@ class DurabilityMonitor {
     // A cache of the slots' disks, valid for `places_version_`. Null while any slot is moving.
     std::shared_ptr<const std::vector<meta::PartitionDisks>> places_;
     std::uint64_t places_version_ = 0;
-    std::optional<Outcome> computed_;  // last, on the leader; nullopt: it could not
+    std::optional<Outcome> computed_;  // the leader's last result; nullopt: it has failed
     std::optional<proto::Durability> latest_;
     runtime::Time latest_at_{};
     std::string count_error_;

@@ -1,8 +1,8 @@
-// Predicts the layout and the voters that a cluster will have once all changes are complete, and
-// how many failures it will then tolerate. join_cost.h compares two such predictions. There are no
-// rules of its own here: it runs the layout policy and the voter policy until they converge, as if
-// every member were up and shards moved instantly. It is pure, but as slow as placement::compute(),
-// so do not call it on the control loop.
+// Predicts the layout (the map of shards to disks) and the voters that a cluster will have once all
+// changes are complete, and how many failures it will then tolerate. join_cost.h compares two such
+// predictions. There are no rules of its own here: it runs the layout policy and the voter policy
+// until they converge, as if every member were up and shards moved instantly. It is pure, but as
+// slow as placement::compute(), so do not call it on the control loop.
 #pragma once
 
 #include <vector>
@@ -13,11 +13,12 @@
 namespace hamster::cluster {
 
 struct Forecast {
-    LayoutFacts layout;                       // nothing is left to do; no node is leaving
-    std::vector<Profile> stored = {};         // of the objects with parity that are there
+    LayoutFacts layout;                       // the final state, in which no node is leaving
+    std::vector<Profile> stored = {};         // the k+m of the stored objects that have parity
     std::vector<placement::Node> nodes = {};  // all disks
     std::vector<placement::Node> voters = {};
 
+    // How many nodes, hosts or zones may fail while objects of this profile stay readable.
     [[nodiscard]] placement::Tolerance of_objects(Profile profile) const;
     // How many nodes, hosts or zones may fail while a majority of the voters remains.
     [[nodiscard]] placement::Tolerance of_voters() const;

@@ -24,18 +24,21 @@ struct JoinCost {
     bool must_ask = false;  // there are losses, and the cluster has three nodes or more
 };
 
-// Whether there is time for the advice that takes longest. Empty: no advice at all is wanted.
+// Returns whether there is still time to compute the most expensive advice. With an empty function,
+// no advice is computed at all.
 using HasTime = std::function<bool()>;
 
 // A quick check. Returns false if the join cannot reduce fault tolerance: every node has one disk,
 // and either all nodes or no two share a host, and likewise for zones.
 bool may_cost(std::span<const proto::Node> members, const proto::Node& newcomer);
 
-// The id of `newcomer` must be nonzero and new. `stored` has the profiles of the existing objects.
-// Pure, but it computes several placement tables, so do not call it on the control loop.
+// The id of `newcomer` must be nonzero and new. `stored` has the erasure profiles (k+m) of the
+// existing objects. Pure, but it computes several placement tables, so do not call it on the
+// control loop.
 JoinCost join_cost(LayoutFacts layout, std::vector<Profile> stored, const LayoutNode& newcomer,
                    const HasTime& has_time);
-// The same from the rows. kCorrupt.
+// Like the function above, but reads its inputs from `view`, a read snapshot of the metadata. Fails
+// with kCorrupt if the rows are damaged.
 Result<JoinCost> join_cost(const meta::View& view, const proto::Node& newcomer,
                            const HasTime& has_time);
 

@@ -1,10 +1,14 @@
 // Changes the layout, the table that assigns shards to disks, when members or disks change. The
 // leader gets the next step from layout_policy.h and proposes it, one step at a time. It keeps no
-// plan, but reads the metadata each time, so a new leader continues where the old one stopped.
+// plan, but reads the metadata each time, so a new leader continues where the old one stopped. A
+// blob is the stored bytes of one object or part, a slot is one shard position in a placement group
+// of blobs, and a profile is the k+m of the erasure code.
 //
 // It also implements `hamster drain`, `undrain`, `optimize`, `encrypt` and `set-profile`, and the
-// layout's part of `can-stop`. Where a method has `through` and it is not null, it attributes the
-// change to its requester. Use it on the control loop; tables are computed on the blocking pool.
+// layout's part of `can-stop`. A method proposes its command to `through` if that is not null: a
+// wrapper of the metadata's Raft group that names the requester in the audit log. Use it on the
+// control loop (the node's event loop for Raft and background work); tables are computed on the
+// blocking pool.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +31,8 @@ namespace hamster::cluster {
 
 // The effects of draining a node or a disk, shown to the operator beforehand.
 struct DrainPlan {
-    Profile from;  // of new blobs
-    Profile to;
+    Profile from;             // the profile of new blobs before the drain
+    Profile to;               // and after it
     std::size_t nodes = 0;    // that are left
     std::uint64_t bytes = 0;  // of bodies that must be stored anew before the node is empty
     bool is_leaving = false;  // the drain has begun already
@@ -45,15 +49,15 @@ struct DrainPlan {
 // The progress of re-encoding stored objects to the current profile, or of encrypting them.
 struct Reencoding {
     bool is_running = false;
-    Profile profile;                   // of new ones
+    Profile profile;                   // of new blobs
     std::uint64_t bytes_at_start = 0;  // of bodies, when it began; 0: it does not run
     ReencodeLeft left;
 };
 
 // Where LayoutRows::live comes from.
 enum class LiveFrom : std::uint8_t {
-    kRows,    // may scan all garbage, so only for operator requests
-    kCensus,  // at once; empty while this node is still counting
+    kRows,    // read from the metadata; may scan all garbage, so only for operator requests
+    kCensus,  // from the in-memory blob counts; empty while this node is still counting
 };
 
 // Both fail with kPrecondition if the drain is impossible; the context says what to do.
@@ -63,18 +67,19 @@ Result<DrainPlan> plan_disk_drain(const LayoutRows& rows, const DiskId& disk);
 std::string which_disk_is_out(const LayoutRows& rows, const Facts& seen, const Outage& outage);
 // Why stopping `node` for a while would be unsafe; empty if the metadata shows no reason.
 std::string why_unsafe_to_stop(const LayoutRows& rows, const NodeId& node);
-// The same for an outage of one node, judged by the shards that other nodes lack. `unreadable` is
-// what could not be read without it. While that is unknown, the members' `gaps` decide.
+// Why an outage of one node would be unsafe, judged by the shards that other nodes lack.
+// `unreadable` is what could not be read without it. While that is unknown, the members' `gaps`
+// (their missing shards) decide.
 std::string why_unsafe_to_stop_alone(const LayoutRows& rows, const Outage& outage,
                                      const Result<proto::Durability::Amount>& unreadable,
                                      const std::map<NodeId, proto::ShardGaps>& gaps);
-// The same for nodes that stop together, each of which could be stopped alone. `unreadable` is what
-// could not be read without them.
+// Why it would be unsafe to stop nodes together, each of which could be stopped alone. `unreadable`
+// is what could not be read without them.
 std::string why_unsafe_to_stop_together(const LayoutRows& rows, const Outage& outage,
                                         const proto::Durability::Amount& unreadable);
-// Why the member cannot be removed yet, and what to do; empty: nothing lies on it.
+// Why the member cannot be removed yet, and what to do; empty if no data is stored on it.
 std::string why_not_removed(const LayoutRows& rows, const NodeId& node);
-// Why a member that is lost for good cannot be removed with what lies on it; empty: it can.
+// Why a member that is lost for good cannot be removed together with its data; empty if it can.
 std::string why_not_given_up(const LayoutRows& rows, const NodeId& node);
 
 class LayoutController {
@@ -97,17 +102,17 @@ class LayoutController {
                                                          LiveFrom live_from);
 
     // Starts to move the node's slots to other nodes. If the plan must_ask() and `agreed` is false,
-    // only returns the plan. kPrecondition: too few nodes would be left, or too few for the pinned
-    // profile.
+    // only returns the plan. Fails with kPrecondition if too few nodes would be left, or too few
+    // for the pinned profile.
     runtime::Task<Result<DrainPlan>> drain(NodeId node, bool agreed,
                                            meta::Group* through = nullptr);
-    // Cancels a drain. kPrecondition: another node is about to replace this one.
+    // Cancels a drain. Fails with kPrecondition if another node is about to replace this one.
     runtime::Task<Result<void>> undrain(NodeId node, meta::Group* through = nullptr);
     // Starts to re-encode objects of other profiles to the current one. Idempotent.
     runtime::Task<Result<Reencoding>> optimize(meta::Group* through = nullptr);
-    // Returns the progress of that, and changes nothing. May scan all blobs.
+    // Returns the progress of the re-encoding, and changes nothing. May scan all blobs.
     runtime::Task<Result<Reencoding>> look();
-    // Stops the re-encoding. kPrecondition: it is required, for example by a drain.
+    // Stops the re-encoding. Fails with kPrecondition if it is required, for example by a drain.
     runtime::Task<Result<void>> stop_optimizing(meta::Group* through = nullptr);
     // These start (idempotently), report on, and stop the encryption of bodies that are already
     // stored. The first two may scan all blobs.
@@ -120,7 +125,7 @@ class LayoutController {
     runtime::Task<Result<Profile>> set_profile(std::string profile, meta::Group* through = nullptr);
 
   private:
-    // How much of a re-encoding was left when all blobs were last looked at.
+    // How much of a re-encoding was left when all blobs were last scanned.
     struct Walk {
         std::string of;  // the row's Reencode, serialized
         ReencodeLeft left;
@@ -131,9 +136,11 @@ class LayoutController {
     jobs::Step keep(jobs::Job* job);
     jobs::Step keep_once(jobs::Job* job);
     runtime::Task<void> forget();
+    // Proposes to count the next batch of uncounted blobs. Returns true if it did.
     runtime::Task<Result<bool>> count_blobs(meta::View view);
     runtime::Task<Result<LayoutRows>> read_rows(meta::View view);
     runtime::Task<Result<ReencodeLeft>> count_left(meta::View view, proto::Reencode wanted);
+    // Returns whether live blobs have too little parity, so that a re-encoding should begin.
     runtime::Task<Result<bool>> look_for_parity(jobs::Job* job, meta::View view,
                                                 const LayoutRows* rows);
     runtime::Task<Result<void>> walk_if_due(jobs::Job* job, meta::View view, proto::Layout layout);
@@ -145,9 +152,11 @@ class LayoutController {
     void guard(proto::Command* command, const proto::Layout& layout) const;
     // Leaves the command empty if there is nothing to change.
     using ReencodePlan = std::function<Result<void>(const LayoutRows&, proto::Command*)>;
-    // Plans again if another change came between.
+    // Builds the command with `plan` and proposes it, and repeats both if another change came
+    // between.
     runtime::Task<Result<void>> change_reencode(ReencodePlan plan, meta::Group* through);
     void note_drained(const LayoutRows& rows);
+    // Whether `walk_` belongs to the re-encoding of this layout.
     [[nodiscard]] bool is_walked(const proto::Layout& layout) const;
     [[nodiscard]] bool leads() const;
 
@@ -161,8 +170,8 @@ class LayoutController {
     runtime::Time parity_looked_at_{INT64_MIN / 2};
     runtime::Micros parity_look_took_{};
     std::optional<LayoutFacts> at_rest_;  // nothing was to be done under these facts
-    jobs::Next while_at_rest_;
-    std::string trouble_;  // of the last step
+    jobs::Next while_at_rest_;            // what the job returns while those facts hold
+    std::string trouble_;                 // the error of the last step
 };
 
 }  // namespace hamster::cluster

@@ -1,8 +1,11 @@
-// Reads the layout, the members and the blob counts from one view of the metadata, and derives from
-// them the input of the layout policy (layout_policy.h) and the figures for `hamster status`. A
-// "geometry" is the k+m of a blob. A blob is "live" while it is referenced, and "garbage" from then
-// until it is collected. Reading takes milliseconds, and reencode_left() longer, so call these on
-// any thread but the control loop.
+// Reads the layout (the map of slots to disks), the members and the blob counts from one view (read
+// snapshot) of the metadata, and derives from them the input of the layout policy (layout_policy.h)
+// and the figures for `hamster status`. Reading takes milliseconds, and reencode_left() longer, so
+// do not call these on the control loop, which runs Raft.
+//
+// A blob is the stored bytes of one object or part. It is "live" while it is referenced, and
+// "garbage" from then until it is collected. Its "geometry", or profile, is the k+m of its erasure
+// code. A slot is one shard position in a partition, which is a placement group of blobs.
 #pragma once
 
 #include <cstdint>
@@ -23,14 +26,16 @@
 
 namespace hamster::cluster {
 
-// Which disk has which slots. Before the first layout each partition has one slot, on the founder.
+// Which disk has which slots. Before the first layout each partition has one slot, on the founder,
+// the node that created the cluster.
 struct LayoutPlaces {
     std::uint64_t version = 0;  // of the layout
     placement::Table table;
-    std::map<DiskId, std::uint32_t> held;  // slots of the table, by disk
-    // slots whose shards are still to be fetched from the disk
+    std::map<DiskId, std::uint32_t> held;  // how many slots of the table each disk has
+    // For each disk, how many slots have moved away from it while their shards are still to be
+    // fetched from it.
     std::map<DiskId, std::uint32_t> owed;
-    std::uint32_t moving = 0;  // slots that have such sources
+    std::uint32_t moving = 0;  // how many slots still have shards to fetch from a former disk
 };
 
 struct LayoutRows {
@@ -46,21 +51,24 @@ struct LayoutRows {
 
     [[nodiscard]] Profile profile() const { return {layout.k(), layout.m()}; }
     [[nodiscard]] const proto::Node* find(const NodeId& node) const;
-    // No shard is on the node, as far as the metadata knows.
+    // Whether no shard is on the node, as far as the metadata knows.
     [[nodiscard]] bool is_empty(const NodeId& node) const;
     // Counts the slots that the node has, or whose shards are still to be fetched from it.
     [[nodiscard]] std::uint32_t slots_on(const NodeId& node) const;
-    // kNotFound.
+    // Fails with kNotFound if no member has this disk.
     [[nodiscard]] Result<meta::DiskMap::Entry> disk(const DiskId& id) const;
     [[nodiscard]] std::uint32_t slots_on_disk(const DiskId& id) const;
     [[nodiscard]] std::uint64_t blobs_on_disk(const DiskId& id) const;
+    // Whether any member's row lists its disks. A member that lists none has exactly one.
     [[nodiscard]] bool lists_disks() const;
     // Counts the disks that are not being drained.
     [[nodiscard]] std::size_t staying() const;
     // Whether the node is neither being drained nor about to be replaced.
     [[nodiscard]] bool is_lasting(const proto::Node& node) const;
+    // Counts the nodes for which is_lasting() is true.
     [[nodiscard]] std::size_t lasting() const;
-    // The disks of such nodes that are to have slots. A dead one counts until it is rebuilt.
+    // Returns the disks of lasting nodes that are to have slots. A dead one counts until it is
+    // rebuilt.
     [[nodiscard]] std::vector<placement::Node> lasting_disks() const;
     // The profile that the layout would choose for these disks, of which there must be at least
     // one.
@@ -70,7 +78,7 @@ struct LayoutRows {
 };
 
 // `before` is an earlier result from this replica, or null. It is reused if the layout has not
-// changed. Fails with kCorrupt.
+// changed. Fails with kCorrupt if a row is damaged.
 Result<LayoutRows> read_layout(const meta::View& view,
                                const std::shared_ptr<const LayoutPlaces>& before);
 
@@ -80,7 +88,8 @@ Result<std::vector<meta::GeometryEntry>> live_geometries(const meta::View& view,
                                                          std::vector<meta::GeometryEntry> all,
                                                          Profile now);
 
-// The same from the in-memory blob counts (meta::BlobCensus), without reading a row.
+// Returns the geometries of the live blobs from the in-memory blob counts (meta::BlobCensus),
+// without reading a row.
 std::vector<meta::GeometryEntry> counted_geometries(const meta::BlobCounts& counts);
 
 // The live blobs that a re-encoding still has to process.
@@ -89,12 +98,12 @@ struct ReencodeLeft {
     std::uint64_t bytes = 0;
     bool operator==(const ReencodeLeft&) const = default;
 };
-// Walks all blobs: a second or two for a million.
+// Scans all blobs, which takes a second or two for a million.
 Result<ReencodeLeft> reencode_left(const meta::View& view, const proto::Reencode& wanted);
-// The same from the counts of a census. Reads no row.
+// Computes the same result from the in-memory blob counts, without reading a row.
 ReencodeLeft reencode_left(const meta::BlobCounts& counts, const proto::Reencode& wanted);
 
-// Whether blobs with fewer parity shards than these are among them.
+// Whether any of these blobs has fewer than `least` parity shards.
 bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, std::uint32_t least);
 // The parity shards to which old blobs are raised automatically: one, if new blobs have any. On one
 // machine with several disks it is as many as new blobs have, if there is room and no profile is
@@ -102,8 +111,8 @@ bool lacks_parity(const std::vector<meta::GeometryEntry>& geometries, std::uint3
 std::uint32_t least_parity(const LayoutRows& rows);
 
 struct StoredBytes {
-    std::uint64_t bodies = 0;
-    std::uint64_t shards = 0;
+    std::uint64_t bodies = 0;  // the size of the blobs' data
+    std::uint64_t shards = 0;  // the size of their shards, including parity
 };
 StoredBytes stored_bytes(const std::vector<meta::GeometryEntry>& geometries);
 
@@ -113,18 +122,21 @@ std::vector<placement::Node> placement_disks(std::span<const proto::Node> member
 // Returns the profiles of those geometries that have blobs.
 std::vector<Profile> profiles_of(const std::vector<meta::GeometryEntry>& geometries);
 
-// What its row says of a node.
+// Converts a member's row to the input of the layout policy.
 LayoutNode layout_node(const proto::Node& node);
 
-// `seen`: what the leader sees of the nodes. kCorrupt: the rows contradict each other.
+// `seen` is what the leader sees of the nodes, and `is_reencoded` says that the running re-encoding
+// has no live blob left. Fails with kCorrupt if the rows contradict each other.
 Result<LayoutFacts> layout_facts(const LayoutRows& rows, const Facts& seen, bool is_reencoded);
 
 // How many failures new blobs tolerate while only the disks in `up` are available.
 placement::Tolerance tolerance_of(const LayoutRows& rows, const std::set<DiskId>& up);
-// The same in devices.
+// How many devices may fail in that case. A device is the hardware below a disk, and the disks on
+// one device fail together.
 std::uint32_t tolerated_devices(const LayoutRows& rows, const std::set<DiskId>& up);
 
-// The notes of crowding.h. `rows.live` must be filled.
+// Returns warnings about hosts and zones that hold more shards of one object than it can lose
+// (crowding.h). `rows.live` must be filled.
 std::vector<std::string> crowding_notes(const LayoutRows& rows);
 
 }  // namespace hamster::cluster

@@ -1,7 +1,8 @@
 // Detects that stored objects tolerate fewer host or zone failures than before, because a member's
-// host or zone has changed or another profile was chosen. A join or a drain warns of such a loss
-// beforehand. These changes cannot: a node that has moved must be able to start, and the layout
-// adapts later. Each node runs this job for itself, in memory, on the control loop.
+// host or zone has changed or another erasure profile (k+m) was chosen. A join or a drain warns of
+// such a loss beforehand. These changes cannot: a node that has moved must be able to start, and
+// the layout adapts later. Each node runs this job for itself, in memory, on the control loop (the
+// node's event loop for Raft and background work).
 #pragma once
 
 #include <map>
@@ -22,6 +23,7 @@ class RedundancyWatch {
     [[nodiscard]] const std::string& loss() const { return loss_; }
 
   private:
+    // How many hosts, and how many zones, may fail.
     struct Survived {
         std::uint32_t hosts = 0;
         std::uint32_t zones = 0;

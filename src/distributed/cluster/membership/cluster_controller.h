@@ -1,8 +1,10 @@
 // Runs the jobs that manage the cluster, and serves `status`, `can-stop`, `transfer-leadership` and
 // `remove`. Every node keeps its own row in the metadata up to date. The leader polls the health of
 // every member each second, and changes the Raft configuration, one node at a time, as
-// voters/voter_policy.h decides. The class also owns the controllers for layout, durability and
-// format level, which use the same health reports. Use it only on the control loop.
+// voters/voter_policy.h decides. The class also owns the controllers for the layout (the map of
+// shards to disks), durability and the format level (the formats that all nodes can read), which
+// use the same health reports. Use it only on the control loop (the node's event loop for Raft and
+// background work).
 #pragma once
 
 #include <cstdint>
@@ -41,6 +43,7 @@ class ClusterController {
                       const Roster* roster, Rejoin* rejoin, proto::Node self, NodeHooks host);
     // Called once, when this node learns that it was removed.
     void on_removed(std::function<void()> call) { on_removed_ = std::move(call); }
+    // Reports that this node was removed from the cluster. `why` is for the log.
     void note_removed(const std::string& why);
     void start(jobs::Group* group);
     // Call it after the group that was passed to start() has stopped.
@@ -49,12 +52,14 @@ class ClusterController {
     // Gets the status from the leader; fails with kUnavailable if there is none. `live_from` has an
     // effect only if this node is the leader.
     runtime::Task<Result<proto::ClusterStatus>> status(LiveFrom live_from = LiveFrom::kRows);
-    // Checks whether a node, host or zone can be stopped safely. kNotFound: it has no member.
+    // Checks whether a node, host or zone can be stopped safely. Fails with kNotFound if no member
+    // matches.
     runtime::Task<Result<proto::CanStopReply>> can_stop(proto::CanStopRequest request);
     // Transfers leadership to the voter `to`, or to the fittest if zero. Returns once that one
     // leads.
     runtime::Task<Result<NodeId>> transfer(NodeId to);
-    // See Removal.
+    // These two remove a member; see removal.h. `through`, if not null, is a wrapper of the
+    // metadata's Raft group that names the requester in the audit log.
     runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr) {
         return removal_.remove(node, through);
     }
@@ -62,7 +67,8 @@ class ClusterController {
                                                 meta::Group* through = nullptr) {
         return removal_.remove_lost(node, agreed, through);
     }
-    // Warnings about nodes that run twice, have other root keys, or are in another recovery epoch.
+    // Warnings about nodes that run twice, have other root keys, or have been through a different
+    // `hamster recover`.
     [[nodiscard]] std::vector<std::string> misconfig_notes() const;
     // The members as this node sees them. Only the leader has complete information.
     [[nodiscard]] proto::ClusterStatus members_here() const;
@@ -72,6 +78,7 @@ class ClusterController {
     [[nodiscard]] DurabilityMonitor& durability() { return durability_; }
 
   private:
+    // What this node knows of another member from its health checks.
     struct Seen {
         std::optional<runtime::Time> answered;  // the time of its last response
         bool answers = false;                   // whether the last health request succeeded
@@ -79,12 +86,15 @@ class ClusterController {
         proto::Health health;
     };
 
+    // The job that keeps this node's own row up to date.
     jobs::Step tell();
     jobs::Step keep_members(jobs::Job* job);
     void ask_all();
+    // kUnsettled selects the members whose last report may soon be out of date.
     enum class Whom : std::uint8_t { kAll, kUnsettled };
     runtime::Task<void> ask_now(Whom whom);
     runtime::Task<void> ask_one(NodeId node);
+    // Returns whether the node has responded.
     runtime::Task<bool> ask_health(NodeId node);
     runtime::Task<Result<std::string>> answer_health(NodeId from, std::string payload);
     void note_address_hint(NodeId node, const std::string& address, AddressHints::Source source);
@@ -105,6 +115,7 @@ class ClusterController {
     [[nodiscard]] Facts facts() const;
     [[nodiscard]] bool is_reachable(NodeId node) const;
     runtime::Task<Result<void>> judge_stop(Outage outage);
+    // Returns whether this node or the leader reaches the node.
     runtime::Task<Result<bool>> answers_somebody(NodeId node);
     runtime::Task<Result<proto::ClusterStatus>> status_here(LiveFrom live_from);
     runtime::Task<Result<std::string>> answer_status();
@@ -132,7 +143,7 @@ class ClusterController {
     DivergenceChecker states_;
     MisconfigDetector misconfig_;
     LinkWatch link_watch_{control_, links_, roster_, self_id_};
-    std::string key_difference_;  // as the leader has found it
+    std::string key_difference_;  // how the members' master keys differ, as the leader found it
     runtime::Time ask_at_{};
     runtime::Gate gate_;
 };

@@ -1,7 +1,8 @@
 // Implements the subcommands `hamster disk drain`, `undrain` and `remove`, for a disk of any
 // member. Each checks that the change is safe and then commits it to the metadata; the shards move
 // in the background. A disk that may hold the last shards of an object is removed only if it is out
-// of use and the operator has accepted the loss. Use it only on the control loop.
+// of use and the operator has accepted the loss. Use it only on the control loop (the node's event
+// loop for Raft and background work).
 #pragma once
 
 #include <functional>
@@ -15,8 +16,9 @@
 
 namespace hamster::cluster {
 
-// All methods fail with kNotFound if no member has the disk. Each kPrecondition says what to do.
-// `through`, if not null, attributes the change to its requester.
+// All methods fail with kNotFound if no member has the disk. Each kPrecondition error says what to
+// do. `through`, if not null, is a wrapper of the metadata's Raft group that names the requester in
+// the audit log.
 class DiskAdmin {
   public:
     // The pointers outlive it.
@@ -24,17 +26,20 @@ class DiskAdmin {
               Removal::AskStatus status)
         : control_(control), replica_(replica), layout_(layout), status_(std::move(status)) {}
 
-    // Starts to move the disk's slots to other disks, also if it is dead. If the plan must_ask()
-    // and `agreed` is false, only returns the plan. kPrecondition: the other disks are too few or
-    // too small.
+    // Starts to move the disk's slots (shard positions in the layout) to other disks, also if it is
+    // dead. If the plan must_ask() and `agreed` is false, only returns the plan. Fails with
+    // kPrecondition if the other disks are too few or too small.
     runtime::Task<Result<DrainPlan>> drain(base::DiskId disk, bool agreed,
                                            meta::Group* through = nullptr);
-    // kPrecondition: another disk replaces it, or its node is drained.
+    // Cancels a drain. Fails with kPrecondition if another disk replaces it, or its node is
+    // drained.
     runtime::Task<Result<void>> undrain(base::DiskId disk, meta::Group* through = nullptr);
-    // kPrecondition: it is not empty, or others may need the shards that it keeps.
+    // Fails with kPrecondition if the disk is not empty, or others may need the shards that it
+    // keeps.
     runtime::Task<Result<void>> remove(base::DiskId disk, meta::Group* through = nullptr);
     // Removes a disk that will never come back. Only reports the loss, unless `agreed` is set or
-    // nothing needs the disk. kPrecondition: it works, or no rebuild has been tried.
+    // nothing needs the disk. Fails with kPrecondition if the disk works, or if no rebuild has been
+    // tried.
     runtime::Task<Result<NodeLoss>> remove_lost(base::DiskId disk, bool agreed,
                                                 meta::Group* through = nullptr);
     // Removals under way stop waiting.

@@ -2,7 +2,7 @@
 // (meta/counts/state_sum.h). Once a second the leader requests every node's checksum as of one log
 // index, as part of the health check. The majority of the voters counts as right
 // (divergence_policy.h), and a node that differs is sent a fresh copy of the rows. Use it only on
-// the control loop.
+// the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <map>
@@ -25,6 +25,7 @@ class DivergenceChecker {
     // Called on the leader before it polls the nodes. Evaluates the responses of the previous
     // round.
     void begin_round();
+    // ask() fills in the leader's health request, and hear() reads a node's response.
     void ask(proto::HealthRequest* request) const;
     void hear(NodeId node, const proto::Health& health);
     // Called when this node is no longer the leader.
@@ -43,10 +44,10 @@ class DivergenceChecker {
     const Roster* roster_;
     base::LogIndex compared_;  // the index that this round compares; 0: none
     base::LogIndex next_;  // the index for the next round; by then the others have applied it too
-    std::map<NodeId, StateSum> told_;
+    std::map<NodeId, StateSum> told_;  // the checksums that were reported in this round
     base::LogIndex agreed_;  // the last index at which a majority agreed, on `agreed_sum_`
     std::uint64_t agreed_sum_ = 0;
-    std::vector<NodeId> open_;
+    std::vector<NodeId> open_;  // the replicas that differ while no majority says which is right
 };
 
 }  // namespace hamster::cluster

@@ -19,11 +19,12 @@ namespace hamster::cluster {
 
 // Longest request and reply that are read, in bytes.
 inline constexpr std::size_t kMaxJoinRequest = 64U << 10U;  // with the paths of 60 disks
-// What every release answers to a request without the id of a node.
+// The error text with which every release responds to a request without a node id.
 inline constexpr const char* kMalformedJoin = "a malformed request";
 inline constexpr std::size_t kMaxJoinReply = 2U << 20U;
 
-// Write and read one length-prefixed message. Errors: kTooLarge, kCorrupt, kClosed, the stream's.
+// Write and read one length-prefixed message. They fail with kTooLarge, kCorrupt, kClosed or the
+// stream's error.
 runtime::Task<Result<void>> write_message(runtime::Stream* stream, std::string message);
 runtime::Task<Result<std::string>> read_message(runtime::Stream* stream, std::size_t limit);
 
@@ -31,17 +32,17 @@ runtime::Task<Result<std::string>> read_message(runtime::Stream* stream, std::si
 struct JoinGrant {
     crypto::ClusterCa ca;
     crypto::Certificate certificate;
-    crypto::Key256 secret;
-    proto::Acquaintances acquaintances;
+    crypto::Key256 secret;               // the cluster secret, the key that all members share
+    proto::Acquaintances acquaintances;  // the list of members
     // During a rotation: the second CA, or the second cluster secret.
     std::optional<crypto::ClusterCa> other_ca;
     std::optional<crypto::Key256> other_secret;
-    // a warning that the join has reduced fault tolerance, or empty
+    // A warning that the join has reduced fault tolerance, or empty.
     std::string survives_less = {};
 };
 
 struct JoinOptions {
-    std::string replaces = {};  // the member whose place it takes; empty: nobody's
+    std::string replaces = {};  // the member that this node replaces; empty: none
     bool minds_less = false;    // do not join if that would reduce fault tolerance
 };
 

@@ -1,7 +1,8 @@
 // The member's side of joining a cluster (join.h). It creates single-use join tokens. When a new
 // node presents one, it signs the node's certificate, commits the node to the metadata, and sends
-// it the cluster secret and the list of members. Any member can do this, but only while there is a
-// leader. Use it only on the control loop; the pointers must outlive it.
+// it the cluster secret (the key that all members share) and the list of members. Any member can do
+// this, but only while there is a leader. Use it only on the control loop (the node's event loop
+// for Raft and background work); the pointers must outlive it.
 #pragma once
 
 #include <cstdint>
@@ -33,12 +34,14 @@ class CopyGuard;
 
 class JoinServer {
   public:
+    // `group` is the Raft group of the metadata, and `epoch` the node's recovery epoch.
     JoinServer(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
                const crypto::SecretRing* secrets, const proto::Epoch* epoch)
         : control_(control), keys_(keys), group_(group), secrets_(secrets), epoch_(epoch) {}
 
     // Creates a token that works once and expires after `life_ms`. It lists up to
-    // kMaxTokenAddresses addresses of members, beginning with `first`.
+    // kMaxTokenAddresses addresses of members, beginning with `first`. `through`, if not null, is a
+    // wrapper of `group` that names the requester in the audit log.
     runtime::Task<Result<MintedToken>> mint(std::uint64_t life_ms, std::string first,
                                             meta::Group* through = nullptr);
     // Sets the handler for discovery requests of peers (discovery.h). Call it before serve().
@@ -46,6 +49,8 @@ class JoinServer {
     void answer_peers(AnswerPeer answer) { answer_peer_ = std::move(answer); }
     // A node that joins a copy of a cluster inherits that state; see identity/copy_guard.h.
     void pass_on(const CopyGuard* guard) { copy_guard_ = guard; }
+    // Makes joining nodes inherit NodeHooks::is_like_minio, so that MinIO's variables apply to
+    // them.
     void pass_on_like_minio() { is_like_minio_ = true; }
     // Serves one connection: reads the request, responds, and closes.
     runtime::Task<void> serve(rpc::StreamPtr stream);
@@ -54,6 +59,7 @@ class JoinServer {
     runtime::Task<Result<proto::JoinReply>> admit_in_turn(proto::JoinRequest request);
     runtime::Task<Result<proto::JoinReply>> weigh_and_admit(proto::JoinRequest request,
                                                             runtime::Time came);
+    // Computes how the join would reduce fault tolerance. `came` is when the request arrived.
     runtime::Task<Result<JoinCost>> weigh(meta::View view, proto::JoinRequest request,
                                           runtime::Time came);
     runtime::Task<Result<proto::JoinReply>> admit(meta::View view, proto::JoinRequest request);

@@ -1,7 +1,8 @@
 // Detects two operator mistakes: a member that runs twice (duplicate_nodes.h), and nodes that were
 // given different root key pairs (root_keys.h). The evidence travels in the health requests and
-// responses that `Keeper` exchanges. The leader collects what the other nodes have found, and
-// reports it in `hamster status` and to the nodes concerned. Use it only on the control loop.
+// responses that `ClusterController` exchanges. The leader collects what the other nodes have
+// found, and reports it in `hamster status` and to the nodes concerned. Use it only on the control
+// loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <functional>
@@ -18,10 +19,12 @@ namespace hamster::cluster {
 
 class MisconfigDetector {
   public:
-    // Returns the fingerprint of this node's root key pairs under each cluster secret that it
-    // knows; the first one is sent. During a rotation the nodes do not all use the same secret.
+    // Returns the fingerprint of this node's root key pairs under each cluster secret (the key that
+    // all members share) that it knows; the first one is sent. During a rotation the nodes do not
+    // all use the same secret.
     using RootMarks = std::function<std::vector<std::string>()>;
-    // `process`: the id of this one, DuplicateNodes::kIdBytes random bytes. `roster` outlives this.
+    // `process` is the id of this process, DuplicateNodes::kIdBytes random bytes. `roster` must
+    // outlive this object.
     MisconfigDetector(const Roster* roster, NodeId self, std::string process, RootMarks root_marks);
 
     // The client side of a health check: ask() fills in the request, hear() reads the response.
@@ -43,10 +46,11 @@ class MisconfigDetector {
     [[nodiscard]] bool runs_twice(runtime::Time now) const;
 
   private:
+    // What another node has last reported.
     struct Said {
         runtime::Time at;
         std::string root_mark;
-        std::vector<proto::Whereabouts> doubles;
+        std::vector<proto::Whereabouts> doubles;  // the members that it sees running twice
     };
 
     [[nodiscard]] std::vector<proto::Whereabouts> found(runtime::Time now) const;

@@ -14,10 +14,10 @@
 
 namespace hamster::cluster {
 
-// The first member outside of `gone` that does not serve all requests, or may lack shards.
+// Names the first member outside of `gone` that does not serve all requests, or may lack shards.
 std::string who_is_unfit(const proto::ClusterStatus& status, const std::set<base::NodeId>& gone);
 
-// The first of these links that lies between two members outside of `gone`.
+// Names the first of these broken connections that lies between two members outside of `gone`.
 std::string who_is_cut_off(const proto::ClusterStatus& status,
                            std::span<const proto::MissingLink> links,
                            const std::set<base::NodeId>& gone);

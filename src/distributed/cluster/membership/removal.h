@@ -1,7 +1,7 @@
 // Removes a node from the cluster, for `hamster remove`. Normally the node must be drained and must
 // give up its vote first. A node that still holds data is removed only if it is unreachable and the
 // operator has accepted the loss. Any member can run this; the change is committed through Raft.
-// Use it only on the control loop.
+// Use it only on the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -21,15 +21,15 @@ namespace hamster::cluster {
 // The leader polls each node every second, so after this delay its information is newer than the
 // request.
 inline constexpr runtime::Micros kFreshHealthAfter = std::chrono::milliseconds(1300);
-// How often the check is repeated. That takes longer than a round of repair, which ends transient
-// problems.
+// How often a removal checks again whether the node's leftover shards are still needed. That takes
+// longer than a round of repair, which ends transient problems.
 inline constexpr int kShardCheckRetries = 6;
 
 // What is lost if a node is removed without being drained completely.
 struct NodeLoss {
-    bool is_removed = false;
-    std::uint32_t slots = 0;  // that are not complete elsewhere
-    std::uint64_t blobs = 0;  // that lie nowhere else
+    bool is_removed = false;  // false: the loss was only reported
+    std::uint32_t slots = 0;  // shard positions of the layout that are not complete elsewhere
+    std::uint64_t blobs = 0;  // bodies of objects or parts that are stored nowhere else
     std::string needed{};     // for a drained node: why its leftover shards may still be needed
 };
 
@@ -54,8 +54,8 @@ class Removal {
 
     // Removes a node permanently, after waiting until it is no longer a voter. Fails with
     // kPrecondition if it is not drained, if its leftover shards may still be needed, or if the
-    // cluster would lose its quorum. `through`, if not null, attributes the change to its
-    // requester.
+    // cluster would lose its quorum. `through`, if not null, is a wrapper of the metadata's Raft
+    // group that names the requester in the audit log.
     runtime::Task<Result<void>> remove(NodeId node, meta::Group* through = nullptr);
     // Removes a node that will never come back and is drained as far as possible. Data that has too
     // few shards elsewhere is lost. Only reports the loss, unless `agreed` is set or nothing needs
@@ -76,6 +76,7 @@ class Removal {
     runtime::Task<Result<std::string>> why_still_needed(NodeId node);
     runtime::Task<Result<void>> remove_drained(NodeId node, bool is_given_up, meta::Group* through);
     runtime::Task<Result<void>> judge_removal(NodeId node, bool* was_leaving);
+    // Commits the removal. Unless the node is `lost`, it first waits until the node is no voter.
     runtime::Task<Result<void>> let_go(NodeId node, bool lost, meta::Group* through);
 
     runtime::World* control_;

@@ -2,7 +2,7 @@
 // (raft/log_hashes.h) covers an entry and all before it, so the rollback detector
 // (rollback_detector.h) can compare two histories by one value. A node lacks the hashes of old
 // entries after it has installed a snapshot or lost a file. Runs as a background job on the control
-// loop.
+// loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -38,7 +38,7 @@ class LogHashFetcher {
     const NodeId self_;
     std::shared_ptr<jobs::Job> job_;
     std::uint64_t open_gap_ = 0;  // the end of the gap that the last step could not make smaller
-    int silent_rounds_ = 0;
+    int silent_rounds_ = 0;       // how often the job has waited for a silent voter
 };
 
 }  // namespace hamster::cluster

@@ -6,7 +6,8 @@
 // If this node is the one, it moves to a higher term, its vote counts only in a unanimous election
 // until it has caught up, and it checks all its shards again. If two nodes have committed different
 // entries ("parted"), they refuse each other until the operator chooses. raft/peer_history.h has
-// the rules, and docs/adr/0060 the reasons. Use it only on the control loop.
+// the rules, and docs/adr/0060 the reasons. Use it only on the control loop (the node's event loop
+// for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -32,6 +33,7 @@ inline constexpr std::string_view kRolledBackTrouble = "it was set back in time,
 
 class RollbackDetector final : public RaftFilter {
   public:
+    // The callbacks through which this node's shards are checked after a rollback.
     struct Shards {
         std::function<void()> doubt;     // reports that any local shard may be missing
         std::function<bool()> are_back;  // whether all were checked since, and repaired if possible
@@ -41,13 +43,14 @@ class RollbackDetector final : public RaftFilter {
     RollbackDetector(runtime::World* control, jobs::Runner* runner, Cluster* cluster,
                      meta::Replica* replica, NodeId self, proto::Witnessed stored);
 
-    // Right after Cluster::attach(), before any message can arrive.
+    // Call it right after Cluster::attach(), before any message can arrive.
     void start();
     void watch(Shards shards);
-    // After Cluster::stop().
+    // Call it after Cluster::stop().
     runtime::Task<void> stop();
 
-    // Sets `set_back`, and also `trouble` while this node lacks log entries after a rollback.
+    // Sets the field `set_back`, the schema's name for a rollback, and also `trouble` while this
+    // node lacks log entries after one.
     void fill_in(proto::Health* health) const;
     // Adds a note for each rolled-back voter, to explain why no leader is elected.
     void add_notes(std::vector<std::string>* notes) const;
@@ -61,14 +64,18 @@ class RollbackDetector final : public RaftFilter {
   private:
     [[nodiscard]] const raft::Core& core() const { return replica_->driver().core(); }
     [[nodiscard]] runtime::Time now() const { return control_->clock.now(); }
+    // Starts the record anew if this node has rejoined without its metadata, which is no rollback.
     void follow_floor();
+    // Tells the log to keep its hashes back to the position of the slowest member.
     void follow_slowest();
     jobs::Step tell_all();
     void tell(const NodeId& to, bool wants_answer);
     jobs::Step keep_stored();
     runtime::Task<Result<void>> store();
 
-    // Comparing histories and recovering from a rollback; see rollback_recovery.cc.
+    // Comparing histories and recovering from a rollback; see rollback_recovery.cc. A
+    // proto::Standing is the progress that a message carries, and a `witness` is the member whose
+    // message has suggested that this node was rolled back.
     bool is_checked(const NodeId& peer, const proto::Standing& theirs);
     runtime::Task<void> check_history(NodeId peer, raft::LogIndex common, bool is_first);
     runtime::Task<Result<std::string>> answer_check(std::string payload);
@@ -89,12 +96,14 @@ class RollbackDetector final : public RaftFilter {
     Shards shards_;
     std::map<NodeId, runtime::Time> tell_at_;  // when each member is next due a progress message
     std::map<NodeId, runtime::Time> weak_at_;  // when each last sent a vote that needs unanimity
+    // The comparison of log hashes with one run of a member, that is, the time since its last start
+    // or rollback.
     struct Check {
         std::uint64_t run = 0;
         bool is_under_way = false;  // the first comparison with this run; it blocks all messages
         // This node's commit index when it first met the run; 0 once that entry has been compared.
         raft::LogIndex unproven{};
-        bool is_proving = false;
+        bool is_proving = false;  // that entry is being compared
     };
     std::map<NodeId, Check> checks_;
     // Members whose committed entries differ from this node's, and when to compare again.
@@ -104,8 +113,8 @@ class RollbackDetector final : public RaftFilter {
     bool is_stored_ = true;             // `file_` is on disk, except for changes of `peer_history_`
     std::uint64_t stored_changes_ = 0;  // of peer_history_
     runtime::Semaphore one_store_{1};
-    std::uint64_t all_kept_ = 0;  // the lowest committed index that any member has reported
-    std::uint64_t leaders_all_kept_ = 0;
+    std::uint64_t all_kept_ = 0;          // the lowest committed index that any member has reported
+    std::uint64_t leaders_all_kept_ = 0;  // the same value, as the leader has reported it
     LogHashFetcher chains_;
     jobs::Group jobs_;
     runtime::Stop stop_;

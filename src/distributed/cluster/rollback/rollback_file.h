@@ -1,6 +1,7 @@
 // The file in which the rollback detector (rollback_detector.h) saves the Raft progress that this
-// node has seen of the other members, and its own recent runs (own_runs.h). The content is a lower
-// bound: a stale or missing file can hide a rollback, but all that it says was once true. The
+// node has seen of the other members, and the state in which it began its recent runs (own_runs.h).
+// The file's name and its message, proto::Witnessed, call the detector "witness". The content is a
+// lower bound: a stale or missing file can hide a rollback, but all that it says was once true. The
 // format is in docs/formats/data-directory.md.
 #pragma once
 
@@ -15,7 +16,7 @@ namespace hamster::cluster {
 
 inline constexpr std::string_view kRollbackFile = "cluster.witness";
 
-// Returns the empty content for a node in this recovery epoch.
+// Returns the empty content for a node in this recovery epoch (identity/epoch.h).
 proto::Witnessed empty_rollback_file(const proto::Epoch& epoch);
 // Returns the empty content if the file is unreadable, or predates a recovery or this node's
 // rejoin.

@@ -1,8 +1,9 @@
-// This node's part in a rotation of the cluster secret or the CA (docs/adr/0026). It brings the
-// node's secret files, its certificate and its trusted CAs in line with the metadata, and fetches a
-// new secret from other members. It also renews the node's certificate long before that expires,
-// and keeps the secret files encrypted ("sealed") under the newest version of the cluster's own
-// master key (docs/adr/0119). `RotationController` calls it periodically, on the control loop.
+// This node's part in a rotation of the cluster secret (the key that all members share) or the CA
+// (docs/adr/0026). It brings the node's secret files, its certificate and its trusted CAs in line
+// with the metadata, and fetches a new secret from other members. It also renews the node's
+// certificate long before that expires, and keeps the secret files encrypted ("sealed") under the
+// newest version of the cluster's own master key (docs/adr/0119). `RotationController` calls it
+// periodically, on the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -40,7 +41,7 @@ class LocalRotation {
 
     // Registers the handler for other members' requests for a secret.
     void start();
-    // It is awaited whenever the files of the key and the certificates were written.
+    // `call` is awaited whenever the files of the key and the certificates were written.
     void on_credentials(std::function<runtime::Task<void>()> call) {
         on_credentials_ = std::move(call);
     }
@@ -53,7 +54,9 @@ class LocalRotation {
     // Whether the files match what the local metadata requires.
     [[nodiscard]] bool is_settled() const;
 
-    // Begins a rotation, if the same is not under way. kPrecondition, kConflict: not now.
+    // Begins a rotation, unless the same one is under way. Fails with kPrecondition or kConflict if
+    // it cannot begin now. `through`, if not null, is a wrapper of the metadata's Raft group that
+    // names the requester in the audit log.
     runtime::Task<Result<void>> begin(proto::Rotation::What what, meta::Group* through = nullptr);
     // After the cluster's own master key was rotated: seals the files under the new version, so
     // that the master key before is no longer needed. With `is_lost`, a cluster secret that no node
@@ -65,9 +68,10 @@ class LocalRotation {
     [[nodiscard]] bool is_lost(const proto::Rotation& rotation) const {
         return !nobody_has_.empty() && nobody_has_ == rotation.other();
     }
+    // Restarts a rotation for which is_lost() is true, with another new secret.
     runtime::Task<Result<void>> replace_lost(proto::Rotation rotation);
 
-    // When the certificate of this node ends, ms since 1970; 0: it is not known yet.
+    // When this node's certificate expires, in ms since 1970; 0 if that is not known yet.
     [[nodiscard]] std::uint64_t certificate_ends_ms() const { return ends_ms_; }
 
   private:
@@ -87,20 +91,21 @@ class LocalRotation {
     [[nodiscard]] bool has_secrets(const Wanted& wanted) const;
     [[nodiscard]] bool has_cas(const Wanted& wanted) const;
     [[nodiscard]] bool has_file_key(const Wanted& wanted) const;
-    // The marks of the secrets that the files are to hold.
+    // Returns the fingerprints ("marks") of the secrets that the files are to hold.
     [[nodiscard]] std::pair<std::string, std::string> files_for(const Wanted& wanted) const;
     [[nodiscard]] KeySealing key_sealing() const;
 
     jobs::Step follow();
     runtime::Task<Result<void>> follow_file_key(Wanted wanted);
     runtime::Task<Result<void>> follow_key_sealing();
-    // Stores them, and uses them from here on.
+    // Stores the credentials, and uses them from here on.
     runtime::Task<Result<void>> take(Credentials next);
     runtime::Task<Result<void>> follow_master_key_now(bool is_lost, meta::Group* through);
     runtime::Task<Result<void>> follow_secrets(Wanted wanted);
     runtime::Task<Result<void>> follow_cas(meta::View view, Wanted wanted);
     runtime::Task<Result<void>> renew_in_time();
-    // kTimeout: a member that may have it does not answer.
+    // Fetches the secret with this fingerprint. Fails with kTimeout if a member that may have it
+    // does not respond.
     runtime::Task<Result<void>> fetch(std::string mark);
     runtime::Task<Result<std::string>> answer(std::string payload);
     runtime::Task<Result<void>> begin_now(proto::Rotation::What what, meta::Group* through);
@@ -108,6 +113,7 @@ class LocalRotation {
     runtime::Task<Result<void>> begin_secret(std::string instead_of, meta::Group* through = nullptr,
                                              std::string lost = {});
     runtime::Task<Result<void>> begin_ca(meta::Group* through);
+    // Reads from the certificate when it expires, and when it is to be renewed.
     void note_life();
 
     runtime::World* control_;

@@ -33,7 +33,7 @@ class AddressHints {
     struct AddressHint {
         std::string address;  // empty: nothing
         Source source = Source::kOthers;
-        bool was_tried = false;  // the last choice was something heard
+        bool was_tried = false;  // the last result of choose() was a hint
     };
     std::map<NodeId, AddressHint> heard_;
 };

@@ -1,8 +1,9 @@
 // Finds pairs of members that cannot reach each other, that is, partial network partitions
-// (docs/adr/0062). Every node keeps connections to every other one open, periodically probes each
-// one's port with a new connection, and includes the result in its health report. The leader
-// combines the reports. For `hamster can-stop` the ports are probed on demand. Use it only on the
-// control loop.
+// (docs/adr/0062). A "link" is the network path from one member to another. Every node keeps
+// connections to every other one open, periodically probes each one's port with a new connection,
+// and includes the result in its health report. The leader combines the reports. For `hamster
+// can-stop` the ports are probed on demand. Use it only on the control loop (the node's event loop
+// for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -47,6 +48,7 @@ class LinkWatch {
     void hear(const NodeId& node, proto::Health* health);
     // Records since when each link has been missing. Called every second.
     void note_missing();
+    // On the leader: returns the links that are not known to work.
     [[nodiscard]] std::vector<proto::MissingLink> missing() const;
     // Drops the leader's state. Called while this node is not the leader.
     void forget();
@@ -75,7 +77,7 @@ class LinkWatch {
     runtime::Semaphore dials_;
     LinkReports heard_;
     std::map<std::pair<std::string, std::string>, runtime::Time> missing_since_;  // by both ids
-    runtime::Stop stop_;  // woken when a trial ends
+    runtime::Stop stop_;  // woken when a probe ends
     runtime::Gate gate_;
 };
 

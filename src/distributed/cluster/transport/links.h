@@ -2,7 +2,8 @@
 // objects and cluster, and dispatches incoming requests to their handlers. The connections are
 // those of the rpc module, over mutual TLS, and a node is identified by its certificate. This file
 // also lists the RPC methods, as request -> response; a "post" has no response. Use it on the
-// control loop, unless a method says otherwise, and await stop() before destroying it.
+// control loop (the node's event loop for Raft and background work), unless a method says
+// otherwise, and await stop() before destroying it.
 #pragma once
 
 #include <atomic>
@@ -39,7 +40,7 @@ inline constexpr rpc::Method kRaft{1};        // post: RaftMessage
 inline constexpr rpc::Method kPropose{2};     // Command -> Answer
 inline constexpr rpc::Method kSnapshot{3};    // SnapshotPart -> SnapshotReply
 inline constexpr rpc::Method kReadSlice{4};   // objects/peers/exchange.h
-inline constexpr rpc::Method kKeepBlobs{5};   // the same
+inline constexpr rpc::Method kKeepBlobs{5};   // objects/peers/exchange.h
 inline constexpr rpc::Method kHealth{6};      // nothing -> Health
 inline constexpr rpc::Method kStatus{7};      // nothing -> ClusterStatus, of the leader
 inline constexpr rpc::Method kCanStop{8};     // CanStopRequest -> CanStopReply, of the leader
@@ -81,11 +82,11 @@ class Links final : public meta::PeerTransport, public objects::Remote, public r
   public:
     using Answerer = std::function<runtime::Task<Result<std::string>>(NodeId, std::string)>;
 
-    // The I/O loops, and how many connections for bodies they may have in each direction.
+    // The I/O loops, and how many connections for shard data they may have in each direction.
     struct Loops {
         std::vector<runtime::World*> io;
         std::size_t most_links = 0;
-        base::Metrics* metrics = nullptr;  // null: the connections are not shown
+        base::Metrics* metrics = nullptr;  // null: the connections have no metrics
     };
 
     // `roster` and `rejoin` outlive this.
@@ -97,6 +98,7 @@ class Links final : public meta::PeerTransport, public objects::Remote, public r
     void attach(objects::ShardServer* server) { shard_server_ = server; }
     void attach(RaftFilter* screen) { filter_ = screen; }
     void attach(CopyGuard* guard) { copy_guard_ = guard; }  // before the first connection
+    // Registers the handler for one method. Each method can have only one.
     void answer(rpc::Method method, Answerer answerer);
 
     // meta::PeerTransport
@@ -136,7 +138,7 @@ class Links final : public meta::PeerTransport, public objects::Remote, public r
     void renew(Credentials next);
     // Called after renew().
     void on_renewed(std::function<void()> call) { on_renewed_ = std::move(call); }
-    // Called with the recovery epoch from each member's handshake.
+    // Called with the recovery epoch (identity/epoch.h) from each member's handshake.
     using HandshakeCallback = std::function<void(NodeId, const rpc::Epoch&)>;
     void on_handshake(HandshakeCallback call) { on_handshake_ = std::move(call); }
     // Addresses of nodes that differ from those in the metadata. Dialing tries them too.
@@ -185,7 +187,7 @@ class Links final : public meta::PeerTransport, public objects::Remote, public r
     const Rejoin* rejoin_;
     AddressHints address_hints_;
     std::function<std::uint64_t()> now_ms_;
-    WrongCluster::Mark mark_;
+    WrongCluster::Mark mark_;  // see set_mark()
     std::optional<WrongCluster> wrong_cluster_;
     std::atomic<bool> has_others_{true};
     mutable std::mutex down_mutex_;  // any loop asks; held for a moment

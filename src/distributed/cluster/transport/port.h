@@ -1,7 +1,8 @@
 // Listens on the cluster port and performs the TLS handshake. A connection with a client
 // certificate goes to the handler for members, which must still verify the certificate. One without
 // goes to the handler for joining nodes. The numbers of pending handshakes and of joining nodes are
-// limited. Use it only on the control loop, and await stop() before destroying it.
+// limited. Use it only on the control loop (the node's event loop for Raft and background work),
+// and await stop() before destroying it.
 #pragma once
 
 #include <cstddef>
@@ -35,6 +36,7 @@ class Port {
 
   private:
     runtime::Task<void> accept_loop();
+    // Performs the TLS handshake, and passes the connection to its handler.
     runtime::Task<void> greet(rpc::StreamPtr stream);
 
     runtime::World* control_;

@@ -1,7 +1,8 @@
 // An in-memory copy of the cluster's members, with their names and addresses, and of the ids of
 // removed nodes. `Cluster` refreshes it from this node's metadata, and the transport uses it to
 // dial and to admit peers. Until the metadata has any members, it holds those that the node was
-// told of when it joined or has saved since. Use it only on the control loop.
+// told of when it joined or has saved since. Use it only on the control loop (the node's event loop
+// for Raft and background work).
 #pragma once
 
 #include <map>
@@ -23,8 +24,8 @@ class Roster {
   public:
     // Adds members from the saved list. They are replaced once the metadata has members.
     void know(const proto::Acquaintances& acquaintances);
-    // Refreshes the list from the metadata. Returns the nodes that were removed since the last
-    // call.
+    // Refreshes the list from a read snapshot of the metadata. Returns the nodes that were removed
+    // since the last call.
     Result<std::vector<NodeId>> read(const meta::View& view);
 
     [[nodiscard]] const proto::Node* find(const NodeId& id) const;

@@ -1,7 +1,7 @@
-// Fingerprints ("marks") of root's key pair, by which nodes compare it without revealing it. The
-// pair is given to each `hamster serve` and is not stored, so it can differ between nodes by
-// mistake, and then some of them refuse clients that sign as root. The functions are pure and may
-// be called on any thread.
+// Fingerprints ("marks") of the root user's S3 key pair, by which nodes compare it without
+// revealing it. The pair is given to each `hamster serve` and is not stored, so it can differ
+// between nodes by mistake, and then some of them refuse clients that sign as root. The functions
+// are pure and may be called on any thread.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,8 @@ struct RootPair {
     std::string secret_access_key;
 };
 // Returns a 16-bit HMAC of the pairs, regardless of their order. It is keyed with the cluster
-// secret, and so short that it does not help to guess root's secret: too many candidates match.
+// secret, the key that all members share, and is so short that it does not help to guess root's
+// secret: too many candidates match.
 std::string root_mark(const crypto::Key256& cluster_secret, std::vector<RootPair> pairs);
 // Returns the proof (rpc::DialTarget::kMarkBytes) that a node sends when it dials the member
 // `sought` of `cluster`. It shows a node of another cluster at that address that both have the same
@@ -27,11 +28,12 @@ std::string root_mark(const crypto::Key256& cluster_secret, std::vector<RootPair
 // and to guess.
 std::string seeker_mark(const crypto::Key256& seeker_key, const base::ClusterId& cluster,
                         const base::NodeId& sought);
-// Takes `rounds` rounds of PBKDF2.
+// The usual number of PBKDF2 rounds for seeker_key().
 inline constexpr std::uint32_t kSeekerRounds = 100'000;
+// Derives the key for seeker_mark() from root's key pair, with `rounds` rounds of PBKDF2.
 crypto::Key256 seeker_key(std::string_view access_key_id, std::string_view secret_access_key,
                           std::uint32_t rounds);
-// In constant time.
+// Compares two fingerprints in constant time.
 bool is_same_mark(const std::string& a, const std::string& b);
 
 struct RootMark {

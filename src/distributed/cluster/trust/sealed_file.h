@@ -1,7 +1,9 @@
-// The encrypted ("sealed") form of the files cluster.secret and node.key. It is used while the
-// cluster has a master key, so that a stolen data directory reveals neither. This is envelope
-// encryption: each file carries its key, wrapped by the master key. The format is in
-// docs/formats/secrets.md#sealed-files. Call the coroutines on the control loop.
+// The encrypted ("sealed") form of the files cluster.secret (the key that all members share) and
+// node.key (the node's TLS key). It is used while the cluster has a master key, so that a stolen
+// data directory reveals neither. This is envelope encryption: each file carries its key, wrapped
+// by the master key. A "wrapper" (crypto::KeyWrapper) does that with a key from outside of the data
+// directory. The format is in docs/formats/secrets.md#sealed-files. Call the coroutines on the
+// control loop.
 #pragma once
 
 #include <cstdint>
@@ -34,10 +36,11 @@ struct Unsealer {
     crypto::KeyWrappers wrappers = {};
     std::vector<RootPair> root_pairs = {};
 
-    // kUnavailable: no wrapper opens it now, and the context says why.
+    // Fails with kUnavailable if no wrapper opens the key now; the context says why.
     [[nodiscard]] runtime::Task<Result<FileKey>> unwrap(std::string outside,
                                                         std::string wrapped) const;
-    // For a node that has no metadata yet. There must be a present wrapper.
+    // Creates a file key for a node that has no metadata yet. `wrappers` must have a current
+    // wrapper.
     [[nodiscard]] runtime::Task<Result<FileKey>> make_key(crypto::KeySource* keys) const;
 };
 
@@ -47,8 +50,8 @@ proto::SealedFile seal_file(crypto::KeySource* keys, const FileKey& key, std::st
 Result<std::string> open_file(const FileKey& key, const proto::SealedFile& file,
                               std::string_view context);
 
-// A second copy of the plaintext that root's key pair opens. Both take `rounds` rounds of PBKDF2,
-// on the blocking pool.
+// These write and read a second copy of the plaintext, which the root user's key pair opens. Both
+// take `rounds` rounds of PBKDF2, on the blocking pool.
 runtime::Task<proto::SealedFile::ForRoot> seal_for_root(runtime::World* control,
                                                         crypto::KeySource* keys, RootPair root,
                                                         std::uint32_t rounds,
@@ -56,7 +59,7 @@ runtime::Task<proto::SealedFile::ForRoot> seal_for_root(runtime::World* control,
 runtime::Task<Result<std::string>> open_for_root(runtime::World* control, RootPair root,
                                                  proto::SealedFile::ForRoot sealed);
 
-// One PEM block.
+// Encodes the file as one PEM block.
 std::string encode_sealed_file(const proto::SealedFile& file);
 bool is_sealed_file(std::string_view text);
 // Fails with kCorrupt if the file is damaged. A checksum distinguishes that from a wrong key.

@@ -1,7 +1,8 @@
-// Reads and encodes one file that holds a cluster secret, the key that encrypts the secrets in the
-// metadata. The file has either the raw 32 bytes or their encrypted form (sealed_file.h), which is
-// "locked" until the master key has opened it. Losing the secret loses all that it encrypts, so an
-// invalid file is reported as an error and never replaced. Use it on the control loop.
+// Reads and encodes one file that holds a cluster secret, the key that all members share and that
+// encrypts the secrets in the metadata. The file has either the raw 32 bytes or their encrypted
+// form (sealed_file.h), which is "locked" until the master key has opened it. Losing the secret
+// loses all that it encrypts, so an invalid file is reported as an error and never replaced. Use it
+// on the control loop.
 #pragma once
 
 #include <optional>
@@ -22,18 +23,19 @@ struct SecretFile {
     std::optional<crypto::Key256> secret{};  // absent while the file is locked
     std::optional<proto::SealedFile> sealed{};
 
-    // Empty: the file is not sealed.
+    // Returns the wrapped key that seals the file, or an empty string if the file is not sealed.
     [[nodiscard]] std::string wrapped_key() const { return sealed ? sealed->wrapped() : ""; }
     // Decrypts the file and sets `secret`. Fails with kUnavailable if `key` is the wrong one.
     Result<void> open(const FileKey& key);
 };
 
-// Without `key` it holds the secret as it is.
+// Encodes a secret, sealed under `key`. Without a key the file holds the raw secret.
 SecretFile make_secret_file(crypto::KeySource* keys, const std::optional<FileKey>& key,
                             const crypto::Key256& secret);
-// A sealed one is still locked. kCorrupt: it is neither form, and the context names `name`.
+// Parses a file's content. A sealed file is still locked afterwards. Fails with kCorrupt, naming
+// `name`, if the content has neither form.
 Result<SecretFile> parse_secret_file(const std::string& name, std::string content);
-// The same from a disk. kNotFound when there is no file.
+// Reads and parses a file. Fails with kNotFound if there is no such file.
 runtime::Task<Result<SecretFile>> read_secret_file(runtime::Disk* disk, std::string path);
 
 }  // namespace hamster::cluster

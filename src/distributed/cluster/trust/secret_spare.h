@@ -1,7 +1,8 @@
-// Keeps a spare copy of the cluster secret, to repair cluster.secret after a bad sector. The spare
-// is encrypted under a key that is stored in the inode of the original file, and is bound to that
-// file's modification time. A bad sector changes neither. Removing, replacing or overwriting the
-// original does, so destroying the secret also makes the spare useless (docs/formats/secrets.md).
+// Keeps a spare copy of the cluster secret (the key that all members share), to repair
+// cluster.secret after a bad sector. The spare is encrypted under a key that is stored in the inode
+// of the original file, and is bound to that file's modification time. A bad sector changes
+// neither. Removing, replacing or overwriting the original does, so destroying the secret also
+// makes the spare useless (docs/formats/secrets.md).
 #pragma once
 
 #include <memory>
@@ -13,7 +14,7 @@
 
 namespace hamster::cluster {
 
-// `shred cluster.secret*` must find it.
+// The name is chosen so that `shred cluster.secret*` finds the spare too.
 inline constexpr std::string_view kSpareSecretFile = "cluster.secret.spare";
 
 // Writes cluster.secret and cluster.secret.other anew if the disk has damaged them.
@@ -25,7 +26,7 @@ runtime::Task<void> spare_secrets(runtime::Disk* disk, crypto::KeySource* keys, 
 // Overwrites a file that is already unlinked, because its blocks would otherwise keep the secret
 // until they are reused. Best effort: a failure is only logged.
 runtime::Task<void> wipe_secret(std::unique_ptr<runtime::File> file);
-// As runtime::write_file(), and wipes the file that had the name.
+// Replaces a file atomically, like runtime::write_file(), and then wipes the old file.
 runtime::Task<Result<void>> replace_and_wipe(runtime::Disk* disk, std::string name,
                                              std::string content);
 

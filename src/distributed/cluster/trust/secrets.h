@@ -1,5 +1,6 @@
-// Manages this node's cluster secrets, the keys that encrypt ("seal") the secrets in the metadata.
-// It owns the in-memory key ring and these files in the data directory (docs/formats/secrets.md):
+// Manages this node's cluster secrets, the keys that all members share and that encrypt ("seal")
+// the secrets in the metadata. It owns the in-memory key ring and these files in the data directory
+// (docs/formats/secrets.md):
 //
 //   cluster.secret         the current secret; during a rotation possibly the previous one
 //   cluster.secret.other   during a rotation: the other one of the two
@@ -38,11 +39,11 @@ class Secrets {
     static runtime::Task<Result<std::unique_ptr<Secrets>>> load(runtime::Disk* disk,
                                                                 crypto::KeySource* keys,
                                                                 Unsealer unsealer = {});
-    // For a new data directory, before load(). `other`: while the secret is replaced.
+    // Writes the files of a new data directory, before load(). `other` is set during a rotation.
     static runtime::Task<Result<void>> store(runtime::Disk* disk, SecretFile present,
                                              std::optional<SecretFile> other);
 
-    // Lives as long as this.
+    // The key ring, which lives as long as this object.
     [[nodiscard]] crypto::SecretRing* ring() { return &ring_; }
     // Whether the files hold only one secret, the ring's current one. False during a rotation, and
     // after a start while the log entries of a rotation are replayed.
@@ -62,8 +63,10 @@ class Secrets {
     // The key that seals files written from now on; if absent, they are not sealed. It is
     // meaningless while is_locked(), until seal_under() was called.
     [[nodiscard]] const std::optional<FileKey>& file_key() const { return file_key_; }
+    // Whether file_key() is meaningful.
     [[nodiscard]] bool knows_file_key() const { return file_key_ || !is_locked(); }
-    // Whether this wrapped key seals each file whose secret is in the ring. Empty: none is sealed.
+    // Whether this wrapped key seals each file whose secret is in the ring. With an empty argument
+    // it checks that no such file is sealed.
     [[nodiscard]] bool is_sealed_under(std::string_view wrapped) const;
     // Seals the files under this wrapped key, or unseals them if the wrapper's name `outside` is
     // empty. Fails with kUnavailable if the key cannot be unwrapped.
@@ -94,7 +97,7 @@ class Secrets {
     std::optional<SecretFile> other_;  // cluster.secret.other
     std::optional<FileKey> file_key_;
     std::vector<crypto::Key256> past_;  // the oldest first
-    bool has_read_past_ = false;        // or there were none
+    bool has_read_past_ = false;        // also true if there are no past secrets
     crypto::SecretRing ring_;
 };
 

@@ -1,6 +1,6 @@
 // Loads and stores a node's TLS credentials and its saved list of members, and creates the CA of a
-// new cluster. The files are node.key, node.crt, ca.crt, ca.other.crt and cluster.acquaintances
-// (docs/formats/data-directory.md).
+// new cluster. The files are node.key, node.crt, ca.crt, ca.other.crt and, for the known members,
+// cluster.acquaintances (docs/formats/data-directory.md).
 //
 // The CA's private key is stored in the metadata, encrypted ("sealed") under the cluster secret.
 // Every member has that secret, so any member can admit new nodes
@@ -26,7 +26,7 @@ namespace hamster::cluster {
 inline constexpr std::string_view kNodeKeyFile = "node.key";
 inline constexpr std::string_view kNodeCertificateFile = "node.crt";
 inline constexpr std::string_view kCaFile = "ca.crt";
-// While the CA is replaced: the other one of the two.
+// Holds the second CA during a rotation of the CA.
 inline constexpr std::string_view kOtherCaFile = "ca.other.crt";
 // A journal that holds the new content of all the files above until each has been replaced.
 inline constexpr std::string_view kRenewalFile = "node.renewal";
@@ -36,7 +36,7 @@ struct Credentials {
     crypto::ClusterCa ca;  // that issued the certificate
     crypto::Certificate certificate;
     crypto::SigningKey key;
-    std::optional<crypto::ClusterCa> other_ca = std::nullopt;  // whose certificates are good, too
+    std::optional<crypto::ClusterCa> other_ca = std::nullopt;  // a second trusted CA
     std::string key_sealing = {};  // as KeySealing::print(), of the file that the key is from
 };
 
@@ -52,12 +52,13 @@ struct KeySealing {
     [[nodiscard]] std::string print() const;
 };
 
-// As crypto::verify_issued_by(), by any CA that is trusted.
+// Checks that one of the trusted CAs has issued the certificate; see crypto::verify_issued_by().
 Result<crypto::VerifiedCertificate> verify_issued_by(const Credentials& credentials,
                                                      const crypto::Certificate& certificate);
 
-// kNotFound when the node has no certificate; kCorrupt or kInvalid when the files are damaged or do
-// not belong together; kUnavailable when nothing opens the key. Each says what to do.
+// Fails with kNotFound if the node has no certificate, with kCorrupt or kInvalid if the files are
+// damaged or do not belong together, and with kUnavailable if nothing decrypts the key. Each error
+// says what to do.
 runtime::Task<Result<Credentials>> load_credentials(runtime::Disk* disk, Unsealer unsealer = {});
 // For a single node that cannot decrypt its key: returns the real CA, with a temporary key and
 // certificate that nobody accepts. The node replaces them as soon as it can decrypt the CA's key.
@@ -67,7 +68,7 @@ runtime::Task<Result<Credentials>> provisional_credentials(runtime::Disk* disk,
 // Atomic: after a crash either the old files remain, or load_credentials() completes the change.
 runtime::Task<Result<void>> store_credentials(runtime::World* control, crypto::KeySource* keys,
                                               Credentials credentials, KeySealing sealing = {});
-// The node's own key: made when there is none.
+// Loads the node's private key, and creates it if there is none.
 runtime::Task<Result<crypto::SigningKey>> load_or_create_key(runtime::World* control,
                                                              crypto::KeySource* keys,
                                                              Unsealer unsealer, KeySealing sealing);
@@ -77,8 +78,9 @@ std::shared_ptr<const runtime::NodeTls> to_tls(const Credentials& credentials);
 runtime::Task<Result<proto::Acquaintances>> load_known_members(runtime::Disk* disk);
 runtime::Task<Result<void>> store_known_members(runtime::Disk* disk, proto::Acquaintances known);
 
-// The CA as the metadata has it. kNotFound before it was founded; kCorrupt when the cluster secret
-// does not open its key.
+// Returns the CA and its private key from `view`, a read snapshot of the metadata. Fails with
+// kNotFound if there is no CA yet, and with kCorrupt if the cluster secret does not decrypt its
+// key.
 Result<crypto::Issuer> open_issuer(const meta::View& view, const crypto::SecretRing& secrets);
 
 // Returns the fingerprint of the cluster secret in use. Metadata from before the first rotation
@@ -89,8 +91,9 @@ Result<std::string> mark_in_use(const meta::View& view, const crypto::SecretRing
 crypto::SecretRing::Sealed seal_ca_key(const crypto::Issuer& issuer, crypto::KeySource* keys,
                                        const crypto::SecretRing& secrets);
 
-// Makes this node the first member of its cluster, with a new CA, unless that has been done. `self`
-// names id, name, labels and addresses. May be repeated after an interruption.
+// Makes this node the first member of its cluster, with a new CA, unless that has been done.
+// `group` is the Raft group of the metadata, and `self` has the node's id, name, labels and
+// addresses. May be repeated after an interruption.
 runtime::Task<Result<void>> found_trust(runtime::World* control, crypto::KeySource* keys,
                                         meta::Group* group, const crypto::SecretRing* secrets,
                                         KeySealing sealing, base::ClusterId cluster,

@@ -19,8 +19,9 @@ struct Outage {
     std::set<NodeId> nodes;
     std::string name;  // for people: "n2", "zone a"
 };
-// The node, host or zone that the request names. kInvalid: not exactly one. kNotFound: there is no
-// such one; the context lists the hosts or zones that there are.
+// Returns the members of the node, host or zone that the request names. Fails with kInvalid unless
+// it names exactly one. Fails with kNotFound if that does not exist; the context then lists the
+// hosts or zones.
 Result<Outage> outage_of(const Facts& facts, const proto::CanStopRequest& request);
 
 // Checks that the cluster still accepts writes while these nodes are stopped, and that no change of

@@ -2,8 +2,8 @@
 // the configuration. The functions are pure and may be called on any thread. The reasons are in
 // docs/adr/0012-membership-policy.md and 0042-several-nodes-on-one-host.md.
 //
-// The leader (`Keeper`) calls next_step() after every change and whenever a fact changes. While the
-// facts stay the same the steps converge, and none of them loses the quorum.
+// The leader (`ClusterController`) calls next_step() after every change and whenever a fact
+// changes. While the facts stay the same the steps converge, and none of them loses the quorum.
 #pragma once
 
 #include <cstddef>
@@ -19,40 +19,40 @@ namespace hamster::cluster {
 
 using base::NodeId;
 
-// A disk of a member, as the member last reported it.
+// A disk (a directory that a node stores in) of a member, as the member last reported it.
 struct DiskFacts {
     base::DiskId id;
-    base::DiskId device;  // equal for disks that fail together
+    base::DiskId device;  // the hardware below it; equal for disks that fail together
     bool is_in_use = true;
     bool is_opening = false;  // or not described yet
     bool is_full = false;
-    bool may_lack_shards = false;  // these two as in NodeFacts
+    bool may_lack_shards = false;  // these two: see layout/kept_shards.h
     bool may_hold_shards = true;
-    bool is_last_mirror = false;
-    bool is_read_only = false;  // it is not in use, but its shards can be read
+    bool is_last_mirror = false;  // no other disk of its node has a current Raft log
+    bool is_read_only = false;    // it is not in use, but its shards can be read
 };
 
-// A member by the metadata, and what the leader sees of it.
+// A member as the metadata describes it, and what the leader sees of it.
 struct NodeFacts {
     NodeId id;
     std::string name;  // for people
-    std::string zone;  // empty: nobody said; such nodes count as one zone
+    std::string zone;  // empty: not set; such nodes count as one zone
     std::string host;  // empty: not known; counts as a host of its own
     bool reachable = false;
     bool caught_up = false;  // its log is close enough to the leader's to vote at once
     bool leaving = false;
-    bool is_drained = false;  // leaving, and nothing lies on it any more
+    bool is_drained = false;  // it is leaving, and no data is stored on it any more
     bool is_heard = true;     // the leader has just received a Raft message from it
     std::string refusal{};    // why it takes no new data; empty: it does
-    bool is_awaited = false;  // it has not come back since a recovery
+    bool is_awaited = false;  // it has not come back since a `hamster recover`
     // It has lost its log and votes, and stays out of Raft until it may rejoin (identity/rejoin.h).
     bool is_returning = false;
     bool is_degraded = false;  // its disk is dying
     bool has_told = true;      // it has reported its health to this leader
-    // These two: as in cluster/layout/kept_shards.h.
+    // Whether it may be missing shards, and whether it may still store any (layout/kept_shards.h).
     bool may_lack_shards = false;
     bool may_hold_shards = true;
-    std::vector<DiskFacts> disks{};  // none: it has one, which the above describes
+    std::vector<DiskFacts> disks{};  // empty: it has one, which the fields above describe
     bool has_new_disks = false;      // that its row does not list yet
     std::uint32_t copies = 1;        // of its metadata, on different devices
     std::uint32_t copies_wanted = 1;
@@ -90,6 +90,7 @@ using Step = std::variant<std::monostate, Change, TransferLeadership, AllowRejoi
 
 // How many of `nodes` members should vote, unless three are safer (spread.h).
 std::size_t voters_wanted(std::size_t nodes);
+// Returns std::monostate if there is nothing to do now.
 Step next_step(const Facts& facts);
 // Returns the voter that is best suited to take over leadership, or null if none can.
 const NodeFacts* successor_of(const Facts& facts);
