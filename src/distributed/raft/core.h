@@ -16,8 +16,7 @@
 // - After a restart it passes in everything that was durable. A node that lost its vote must not
 //   come back under its old id.
 // - If the disk was rolled back from outside, as by restoring a VM snapshot, it calls
-// rejoin_after_rollback()
-//   as soon as that is known.
+//   rejoin_after_rollback() as soon as that is known.
 #pragma once
 
 #include <algorithm>
@@ -59,7 +58,7 @@ struct Members {
     }
 };
 proto::Membership to_proto(const Members& members);
-// kCorrupt when an id is malformed or given twice, or nobody votes.
+// Fails with kCorrupt if an id is malformed or given twice, or if there is no voter.
 Result<Members> members_from(const proto::Membership& stored);
 // Decodes an entry of kind CONFIGURATION. An entry that fails is ignored, and by every replica
 // alike, since all see the same bytes.
@@ -167,7 +166,8 @@ class Core {
     void keep(Position committed);
     // The highest index that is known to be committed and durable here.
     [[nodiscard]] LogIndex kept() const { return std::max(kept_, can_apply()); }
-    // The state that this node may report to others, and its current state. See `Mark`.
+    // promised() is the durable state that this node may report to others, and reached() is its
+    // current state. See `Mark`.
     [[nodiscard]] Mark promised() const;
     [[nodiscard]] Mark reached() const;
     [[nodiscard]] const Mark& reached_at_start() const { return reached_at_start_; }
@@ -203,10 +203,10 @@ class Core {
 
     [[nodiscard]] Role role() const { return role_; }
     [[nodiscard]] Term term() const { return vote_.term; }
-    // Zero: not known.
+    // Returns the leader, or zero if none is known.
     [[nodiscard]] const NodeId& leader() const { return leader_; }
     [[nodiscard]] LogIndex commit() const { return commit_; }
-    // Committed and durable here: may be applied.
+    // The highest index that is committed and durable here, and so may be applied.
     [[nodiscard]] LogIndex can_apply() const { return std::min(commit_, durable_); }
     // True if a write has waited for the disk for an election timeout.
     [[nodiscard]] bool is_disk_stalled() const;
@@ -243,14 +243,19 @@ class Core {
     void reset_election_timer();
     [[nodiscard]] bool may_campaign() const;
     [[nodiscard]] bool is_majority(const std::set<NodeId>& ids) const;
+    // Whether the votes of `ids` win an election. `weak` are those of rolled-back voters.
     [[nodiscard]] bool elects(const std::set<NodeId>& ids, const std::set<NodeId>& weak) const;
     [[nodiscard]] bool votes_weakly() const;
+    // Adopts a higher term of the message. Returns false if the message is to be dropped.
     bool check_term(const NodeId& from, const proto::RaftMessage& message);
+    // Whether the message is a vote request that must be ignored because there is a live leader.
     [[nodiscard]] bool is_bound_to_leader(const proto::RaftMessage& message) const;
 
     // Following: core_follow.cc.
     void on_append(const NodeId& from, const proto::RaftMessage& message);
+    // Returns false if the append does not match this log.
     bool accept_entries(const proto::RaftMessage::Append& append);
+    // Whether a leader's entry conflicts with one that this node has committed. Sets diverged_at().
     bool contradicts(LogIndex index, Term term);
     void reply_to_append();
     void refuse_append(const NodeId& to, const proto::RaftMessage::Append& append);
@@ -319,19 +324,19 @@ class Core {
     // The votes received in vote_.term. The node's own vote is added once it is durable. They are
     // discarded when another leader appears, or a snapshot replaces the log.
     std::set<NodeId> votes_;
-    bool is_kept_from_leading_ = false;
+    bool is_kept_from_leading_ = false;  // see set_may_campaign()
     LogIndex floor_ = options_.floor;
 
     // The members of granted_ and votes_ whose disks were rolled back.
     std::set<NodeId> weak_granted_;
     std::set<NodeId> weak_votes_;
-    Term back_in_;                   // as of rejoin_after_rollback()
-    LogIndex needed_;                // the same
-    LogIndex kept_;                  // as of keep()
+    Term back_in_;                   // `term` of rejoin_after_rollback()
+    LogIndex needed_;                // `needed` of rejoin_after_rollback()
+    LogIndex kept_;                  // the index that was passed to keep()
     LogIndex unchanged_ = durable_;  // up to here the log is as it was at the start
     Mark reached_at_start_{vote_.term, !vote_.voted_for.is_zero(), durable_};
 
-    LogIndex received_;  // equal to this term's leader's log up to here
+    LogIndex received_;  // this log matches the current leader's up to here
     std::uint64_t round_seen_ = 0;
     bool owes_reply_ = false;  // an append is answered once it is durable
     std::optional<LogIndex> diverged_at_;

@@ -29,15 +29,15 @@ namespace hamster::raft {
 struct Tail {
     LogIndex index;
     Term term;
-    std::uint64_t chain = 0;
+    std::uint64_t chain = 0;  // the log hash
     bool operator==(const Tail&) const = default;
 };
 
 // Returns the record of an entry: its protobuf bytes with the log hash as the last field. Sets
 // entry.chain.
 std::string encode_entry(proto::Entry& entry, std::uint64_t previous_hash);
-// Verifies against the entry before it; `previous` is null where that one is not known (the oldest
-// entry kept). kCorrupt.
+// Decodes an entry, and verifies it against the entry before it. `previous` is null if that one is
+// not known, as for the oldest entry. Fails with kCorrupt if the record does not verify.
 Result<proto::Entry> decode_entry(base::Bytes record, LogIndex index, const Tail* previous);
 
 class LogHashes;
@@ -63,15 +63,15 @@ class Log {
     Log(const Log&) = delete;
     Log& operator=(const Log&) = delete;
 
-    // Of the entries kept; first = last + 1 when there are none. first_index() moves by whole
-    // files.
+    // The range of the retained entries; first = last + 1 if there are none. first_index() advances
+    // by whole files.
     [[nodiscard]] LogIndex first_index() const { return {wal_->first()}; }
     [[nodiscard]] LogIndex last_index() const { return {wal_->next() - 1}; }  // durable
     [[nodiscard]] Term last_term() const { return durable_.term; }
     // The size on disk of the entries after `index`, or of all entries if `index` was compacted.
     [[nodiscard]] std::uint64_t bytes_after(LogIndex index) const;
     [[nodiscard]] const Vote& vote() const { return vote_; }
-    // A committed entry; perhaps the one before the first.
+    // A committed entry from which the log continues. It may be the one before the first entry.
     [[nodiscard]] const std::optional<Tail>& base() const { return base_; }
     // The log hashes, also of compacted entries: see raft/log_hashes.h.
     [[nodiscard]] LogHashes* chains() const { return log_hashes_.get(); }
@@ -98,7 +98,7 @@ class Log {
     // The terms of the entries there were when it was opened. Their base is the oldest entry kept,
     // or `base` where that comes right before it. After a reset: its base alone.
     [[nodiscard]] const TermMap& opened_terms() const { return opened_terms_; }
-    // [from, to), verified. `visit` returning an error stops.
+    // Reads and verifies the entries [from, to). It stops when `visit` returns an error.
     runtime::Task<Result<void>> read(LogIndex from, LogIndex to,
                                      std::function<Result<void>(const proto::Entry&)> visit);
     // Checks that the entry `index` of this log has the log hash `chain`, as far as the retained
@@ -109,7 +109,8 @@ class Log {
     // The entries up to `base`, a committed entry of this log, are no longer needed. The log
     // remembers `base`, so that everything after it can still be truncated.
     runtime::Task<Result<void>> drop_up_to(Tail base);
-    // As wal::Wal::abandon_file().
+    // Reports that the log file with this name is damaged. The next append goes to a later file, so
+    // that drop_before() can remove this one.
     void abandon_file(std::string_view name) { wal_->abandon_file(name); }
     runtime::Task<void> stop();
 

@@ -21,7 +21,7 @@ namespace hamster::raft {
 
 class LogHashes {
   public:
-    // Both outlive it.
+    // `disk` and `log` must outlive this object.
     LogHashes(runtime::Disk* disk, std::string dir, Log* log);
     runtime::Task<void> load();
 
@@ -37,12 +37,14 @@ class LogHashes {
     runtime::Task<std::uint64_t> at(LogIndex index);
     // Returns a request for the newest range of hashes that is needed but missing here.
     runtime::Task<std::optional<proto::ChainsRequest>> find_gap();
-    // Serves such a request of another node: returns the newest part of the range, or no hashes.
+    // Serves such a request of another node: returns the newest part of the range, or no hashes. A
+    // proto::ChainRun holds the hashes of consecutive entries.
     runtime::Task<proto::ChainRun> read_for(proto::ChainsRequest gap);
     // Stores consecutive hashes as one file. Fails with kInvalid if there are fewer than two.
     runtime::Task<Result<void>> add(proto::ChainRun run);
 
   private:
+    // The index of an entry and its log hash.
     struct Link {
         std::uint64_t index = 0;
         std::uint64_t chain = 0;
@@ -56,7 +58,7 @@ class LogHashes {
     };
 
     [[nodiscard]] std::string path_of(const Piece& piece) const;
-    // The entry is in the log, or right before it.
+    // Whether the entry is in the log, or right before it.
     runtime::Task<bool> joins_log(Link link);
     // The trusted files that begin before the log, the newest first.
     runtime::Task<std::vector<Piece>> trail();
@@ -70,7 +72,7 @@ class LogHashes {
     std::string parent_;
     std::string dir_;
     Log* log_;
-    std::uint64_t needed_ = 0;  // 0: not said yet
+    std::uint64_t needed_ = 0;  // see need_from(); 0: it was not called yet
     std::set<Piece> pieces_;
 };
 

@@ -2,7 +2,7 @@
 // back, for example by restoring a VM snapshot. Every message carries a stamp (`Standing` in the
 // schema) with the sender's durable term, vote and log index, and echoes what the sender last
 // received from the receiver (`Heard`). A member that is behind what it once reported was rolled
-// back.
+// back. A "run" lasts from a start of a member, or from a detected rollback, to the next one.
 //
 // This class keeps that state for each peer. It does no I/O, and tolerates lost, late and
 // duplicated messages. docs/formats/raft-messages.md has the rules.
@@ -19,6 +19,7 @@ namespace hamster::raft {
 
 class PeerHistory {
   public:
+    // What the stamp of an incoming message shows.
     enum class Finding : std::uint8_t {
         kNothing,
         kSenderRolledBack,  // or its message is late; the sender learns which from the next stamp
@@ -29,8 +30,8 @@ class PeerHistory {
         proto::Heard heard;
         std::uint64_t turn = 1;      // sequence number; rises each time the peer echoes it
         std::optional<Mark> echoed;  // this node's position in this run, as the peer echoed it
-        // The end of this node's log at the peer's last message without a finding. nullopt if there
-        // was none.
+        // The end of this node's log at the peer's last message that showed no rollback. nullopt if
+        // there was none.
         std::optional<LogIndex> agreed_end;
     };
 
@@ -50,6 +51,7 @@ class PeerHistory {
     // peer.
     [[nodiscard]] bool has_gone_on(const NodeId& peer, const Core& core) const;
 
+    // Restores what was received from the peer earlier, for example before a restart of this node.
     void remember(const NodeId& peer, const proto::Heard& heard) { peers_[peer].heard = heard; }
     // Records whether the peer and this node have committed different entries.
     void set_parted(const NodeId& peer, bool is_parted);

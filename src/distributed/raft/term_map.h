@@ -26,7 +26,7 @@ class TermMap {
 
     [[nodiscard]] const Position& base() const { return base_; }
     [[nodiscard]] const Position& last() const { return last_; }
-    // Of an entry of the log, or of its base; nullopt outside.
+    // Returns the term of an entry of the log or of its base, and nullopt for any other index.
     [[nodiscard]] std::optional<Term> term_at(LogIndex index) const;
     // The last position at or before `index` whose term is at most `term`; the base if there is
     // none above it.
@@ -40,6 +40,7 @@ class TermMap {
     void compact_to(LogIndex index);
 
   private:
+    // A sequence of entries with one term.
     struct Run {
         LogIndex first;
         Term term;

@@ -18,7 +18,7 @@ struct Vote {
     base::NodeId voted_for;  // zero: nobody
     // Not zero if the log was once lost or rolled back. Until the log ends with an entry of at
     // least this term, it may lack entries that this node acknowledged, so the node neither votes
-    // nor campaigns. The exceptions are `only_peer` and Core::come_back().
+    // nor campaigns. The exceptions are `only_peer` and Core::rejoin_after_rollback().
     base::Term rejoin{};
     // Not zero: this node and that one are the only voters, and have been since an entry that both
     // have. Whatever this node acknowledged and is committed, that one has too, since neither
@@ -28,12 +28,14 @@ struct Vote {
 };
 
 std::string encode_vote(const Vote& vote);
-Result<Vote> decode_vote(std::string_view content);  // kCorrupt, kUnsupported
+// Fails with kCorrupt if the content is damaged, and with kUnsupported if it is of a later version.
+Result<Vote> decode_vote(std::string_view content);
 
-// An older vote would let the node vote twice in one term.
+// The advice in the error about a lost vote file. An older vote would let the node vote twice in
+// one term.
 inline constexpr std::string_view kLostVoteAdvice = "do not restore it from a copy";
 
-// nullopt when the file does not exist.
+// Returns nullopt if the file does not exist.
 runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::string path);
 // Durable when it returns.
 runtime::Task<Result<void>> store_vote(runtime::Disk* disk, std::string path, Vote vote);

@@ -78,14 +78,14 @@ class CatchUpThrottle {
   private:
     static constexpr std::uint64_t kWaitTicks = 40;
     struct Follower {
-        base::LogIndex has;              // in its log, or in the snapshot that it gets
-        bool gets_snapshot = false;      // now
-        bool had_snapshot = false;       // since it was close
-        bool is_lost = false;            // needs more than is kept
+        base::LogIndex has;              // its last entry, in its log or the snapshot that it gets
+        bool gets_snapshot = false;      // a snapshot is being sent to it
+        bool had_snapshot = false;       // since it was last nearly caught up
+        bool is_lost = false;            // it needs entries that are no longer retained
         bool is_waited_for = false;      // writers are slowed down
         std::uint32_t times_lost = 0;    // after a snapshot
         std::uint64_t idle_ticks = 0;    // since it took anything
-        std::uint64_t silent_ticks = 0;  // the same, but a snapshot that broke off counts too
+        std::uint64_t silent_ticks = 0;  // like idle_ticks, but a failed snapshot counts too
         std::uint64_t behind_ticks = 0;  // since it was close, as far as it moved
         // These two are not reset when the follower seems caught up, which a snapshot in flight
         // also makes it seem.

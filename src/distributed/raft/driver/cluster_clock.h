@@ -23,6 +23,7 @@ class ClusterClock {
     void note_follower_time(Term term, const NodeId& from, std::uint64_t unix_ms,
                             runtime::Time now);
 
+    // The state of this node at the moment of a query.
     struct Asked {
         runtime::Time now;
         std::uint64_t own_ms = 0;  // this node's own clock
@@ -40,6 +41,7 @@ class ClusterClock {
     [[nodiscard]] bool is_known(const Asked& asked, const Members& members, bool leads) const;
 
   private:
+    // A reading of another node's clock, and when it arrived. by() advances it to `now`.
     struct Heard {
         std::uint64_t unix_ms = 0;
         runtime::Time at;

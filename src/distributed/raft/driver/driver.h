@@ -2,7 +2,7 @@
 // sends messages through a `Transport`, and applies committed entries to a `StateMachine`. The rest
 // of the node uses Raft through it: to propose commands, to wait for linearizable reads and to
 // change the membership. After a fatal error the node takes no part in Raft until its next start.
-// All calls must be made on the control loop.
+// All calls must be made on the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -75,13 +75,14 @@ struct Applied {
     Members members;
     // A snapshot was installed and nothing flushed since: the log may be older than the state.
     bool is_installed = false;
-    // See Driver::mark_state_damaged(). Ignored on the only voter.
+    // Whether the state machine is damaged; see Driver::mark_state_damaged(). Ignored on the only
+    // voter.
     bool is_distrusted = false;
 };
 
 class Driver {
   public:
-    // Takes an open log.
+    // Takes an open log. `world` is the clock, disk, network and random source.
     Driver(runtime::World* world, DriverOptions options, std::unique_ptr<Log> log,
            Transport* transport, StateMachine* machine, base::Metrics* metrics);
     Driver(const Driver&) = delete;
@@ -114,13 +115,15 @@ class Driver {
     runtime::Task<Result<void>> read_barrier(std::function<void()> before_asking = {});
     // Calls Core::propose_membership(), and waits until the change is applied here.
     runtime::Task<Result<void>> change_members(Members next);
+    // transfer(), set_floor() and keep() call the methods of `Core` with the same names.
     Result<void> transfer(const NodeId& to);
     void set_floor(LogIndex index) { core_->set_floor(index); }
     // See Core::rejoin_after_rollback(). Returns false, and changes nothing, if that is not
     // possible now.
     bool rejoin_after_rollback(Term term, LogIndex needed);
     void keep(Position committed) { core_->keep(committed); }
-    // Returns the log hash of a committed entry, or 0 if it is no longer kept or cannot be read.
+    // Returns the log hash (a hash of an entry and all before it) of a committed entry, or 0 if it
+    // is no longer kept or cannot be read.
     runtime::Task<std::uint64_t> log_hash_at(LogIndex index);
     // Transfers leadership to a voter that keeps up and is not in `unfit`, and returns its id. Each
     // call tries the next one, because a voter that may not campaign declines silently. Returns
@@ -143,7 +146,7 @@ class Driver {
     runtime::Task<Result<void>> flushed(Tail at, std::optional<Tail> keep = std::nullopt);
     [[nodiscard]] const Log& log() const { return *log_; }
 
-    // For the cluster time, which it learns from the messages.
+    // The messenger also provides the cluster time, which it learns from the messages.
     [[nodiscard]] Messenger& messenger() { return messenger_; }
     // True if this node leads as the only voter, and everything that was ever acknowledged is
     // applied. A read needs no barrier then.
@@ -152,9 +155,9 @@ class Driver {
     // Explains to the operator why core() knows no leader, as far as this node can tell.
     [[nodiscard]] Error why_no_leader() const { return messenger_.why_no_leader(); }
 
-    // Whether its disk or its store is full, or its state distrusted.
+    // Says whether this node's disk or store is full, or its state machine is damaged.
     [[nodiscard]] const Eligibility& fitness() const { return eligibility_; }
-    // With a dying disk this node lets the others campaign first. Once has_begun().
+    // With a dying disk this node lets the others campaign first. Call it only once has_begun().
     void set_disk_degraded(bool is_degraded) {
         eligibility_.set_degraded(core_.get(), is_degraded);
     }
@@ -163,7 +166,7 @@ class Driver {
     [[nodiscard]] bool has_begun() const { return core_ != nullptr; }
     [[nodiscard]] const Core& core() const { return *core_; }
     [[nodiscard]] LogIndex applied() const { return applied_; }
-    // See StateMachine::apply().
+    // Reports that the state machine no longer waits for its disk; see StateMachine::apply().
     void resume_apply();
     // Declares that the state machine is damaged: it does not match the applied entries. Nothing
     // more is applied until install() has replaced it. The node still votes and appends to its log.
@@ -172,7 +175,7 @@ class Driver {
     void mark_state_damaged();
     // Reports a fatal error: this node takes no part in Raft until the next start.
     void give_up(const Error& error);
-    // Why this node takes no part any more.
+    // The fatal error after which this node takes no part in Raft, or nullopt.
     [[nodiscard]] const std::optional<Error>& failure() const { return failed_; }
 
   private:
@@ -181,6 +184,7 @@ class Driver {
     runtime::Task<void> tick_loop();
     runtime::Task<void> write_loop();
     runtime::Task<Result<void>> perform(Write* write);
+    // Returns true if the write's entries were dropped, so that nothing of it is left to retry.
     bool handle_full_disk(Write* write);
     runtime::Task<Result<Tail>> wait_for(Position at);
 

@@ -18,17 +18,17 @@ class Eligibility {
         : most_ticks_leaderless_(kLeaderlessElections * election_ticks),
           most_ticks_waiting_(kStuckElections * election_ticks) {}
 
-    // A write waits for space.
+    // Whether a write of the log waits for disk space.
     [[nodiscard]] bool is_disk_full() const { return is_disk_full_; }
-    // Apply has been waiting for space for long.
+    // Whether applying entries has long been waiting for space in the metadata store.
     [[nodiscard]] bool is_store_full() const { return is_store_full_; }
     [[nodiscard]] bool is_distrusted() const { return is_distrusted_; }
-    // The state machine waits for its disk.
+    // Whether the state machine waits for its disk.
     [[nodiscard]] bool is_apply_waiting() const { return ticks_waiting_.has_value(); }
     [[nodiscard]] bool applies_nothing() const {
         return is_distrusted_ || is_store_full_ || is_apply_stuck();
     }
-    // It leaves elections to the others for a while.
+    // Whether this node leaves elections to the others for a while.
     [[nodiscard]] bool holds_back() const { return is_degraded_ || applies_nothing(); }
 
     // The core learns of these with the next tell().

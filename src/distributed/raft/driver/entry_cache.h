@@ -12,7 +12,7 @@
 
 namespace hamster::raft {
 
-// What an entry takes in memory and in a message, about.
+// Estimates the bytes that an entry takes in memory and in a message.
 inline std::uint64_t cost_of(const proto::Entry& entry) {
     return entry.payload().size() + sizeof(proto::Entry);
 }

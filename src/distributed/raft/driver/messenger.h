@@ -2,7 +2,7 @@
 // implements. The core knows only the terms of its entries, so `Messenger` fills each append with
 // the entries, from the cache or from the log on disk. It also keeps the cluster's clock
 // (cluster_clock.h), whose readings travel on these messages. The driver owns it, and uses it on
-// the control loop.
+// the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,8 @@ class Transport {
 
 class Messenger {
   public:
-    // The pointers outlive it. `message_bytes`: of entries in one append, at least one entry.
+    // The pointers must outlive this object. `message_bytes` limits the entries in one append,
+    // which always has room for one entry.
     Messenger(runtime::Clock* clock, Transport* transport, Log* log, const EntryCache* cache,
               NodeId self, std::uint64_t message_bytes)
         : clock_(clock),
@@ -44,6 +45,7 @@ class Messenger {
     // Before this call, only the cluster time may be queried.
     void begin(Core* core) { core_ = core; }
 
+    // Sends a message that needs no entries added. Appends and their responses get a clock reading.
     void post(proto::RaftMessage message);
     // Whether one message takes all of its entries, and the cache has them.
     [[nodiscard]] bool fits_at_once(const Send& send) const;
@@ -56,13 +58,13 @@ class Messenger {
 
     // Takes the sender's clock from a message that has arrived.
     void note_clock(const proto::RaftMessage& message);
-    // ms since 1970: the median of the voters' clocks while this node leads, otherwise what the
-    // leader says. Not monotonic; cluster_clock.h.
+    // Returns the cluster time in ms since 1970: the median of the voters' clocks while this node
+    // leads, and otherwise the leader's time. It is not monotonic; see cluster_clock.h.
     [[nodiscard]] std::uint64_t cluster_time_ms();
     // False: cluster_time_ms() may be no better than this node's own clock. True whenever a leader
     // has committed in its term.
     [[nodiscard]] bool knows_cluster_time();
-    // See Driver::why_no_leader().
+    // Explains to the operator why no leader is known, as far as this node can tell.
     [[nodiscard]] Error why_no_leader() const;
 
   private:

@@ -1,7 +1,7 @@
 // The three queues in which callers wait for the Raft driver: for their proposal to be applied, for
 // a linearizable read to be confirmed, or for their turn while writes are throttled. Each waiter
 // lives in the coroutine frame of its caller, and is completed exactly once. They are used only on
-// the control loop.
+// the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -47,7 +47,7 @@ class Proposals {
 class ReadBarriers {
   public:
     struct Waiter {
-        std::function<void()> before_asking;    // may be empty
+        std::function<void()> before_asking;    // called right before its request; may be empty
         std::optional<std::uint64_t> question;  // the id of its request, once that is made
         NodeId asked;                           // the leader at that time; zero: none was known
         std::optional<LogIndex> index;          // once confirmed
@@ -97,7 +97,8 @@ class WriterQueue {
   public:
     explicit WriterQueue(CatchUpThrottle* catch_up) : catch_up_(catch_up) {}
 
-    // kUnavailable, with kWritersWait: the turn would come too late.
+    // Waits until the throttle admits `bytes`. Fails with kUnavailable and the text kWritersWait if
+    // that would take too long.
     runtime::Task<Result<void>> wait_for_turn(std::uint64_t bytes);
     // Admits as many writers as the throttle allows. A node that does not lead admits all of them:
     // they get their error when they propose.

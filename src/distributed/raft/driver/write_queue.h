@@ -34,7 +34,7 @@ class WriteQueue {
     std::deque<Write> writes_;
 };
 
-// The same for one write.
+// Removes the entries from `index` on from a single write.
 void drop_entries_from(LogIndex index, Write* write);
 
 }  // namespace hamster::raft
