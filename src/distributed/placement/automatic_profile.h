@@ -14,6 +14,7 @@
 namespace hamster::placement {
 
 // Whether any node has more than one disk that may hold data.
+// A `Node` (layout.h) is one disk, and Node::owner() is its cluster node.
 bool has_node_with_several(std::span<const Node> disks);
 
 // At least one disk must be able to hold data. If each node has one disk, the result is
@@ -31,7 +32,7 @@ struct Survival {
     std::uint32_t hosts = 0;
     bool operator==(const Survival&) const = default;
 };
-// Zeros if too few disks may hold.
+// Returns zeros if too few disks may hold data.
 Survival survival_of(std::span<const Node> disks, Profile profile);
 
 }  // namespace hamster::placement

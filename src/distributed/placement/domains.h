@@ -1,7 +1,7 @@
 // Numbers the failure domains (hosts or zones) of the disks, so that the placement code can count
-// how many slots of a partition share a domain. A slot is the position of one shard.
-// tolerated_failures() computes from such counts how many domains may fail. The code is pure and
-// thread-safe, and private to this module.
+// how many slots of a partition share a domain. A partition is a placement group of blobs, a slot
+// is one shard position in it, and a `Node` is one disk. tolerated_failures() computes from such
+// counts how many domains may fail. The code is pure and thread-safe, and private to this module.
 #pragma once
 
 #include <algorithm>
@@ -44,6 +44,7 @@ class Domains {
         }
     }
 
+    // Returns the number of the disk's domain, or kUnknown if the disk was not given.
     [[nodiscard]] std::size_t of(const DiskId& disk) const {
         const auto found = numbers_.find(disk);
         return found == numbers_.end() ? kUnknown : found->second;

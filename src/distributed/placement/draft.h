@@ -1,7 +1,7 @@
 // The working copy of a placement table while compute() (layout.h) builds it, and the steps that
-// transform it. A "place" is one slot of one partition, and a "node" here is one disk. The draft
-// tracks who holds each place now, who held it in the previous table, and the load of each node. It
-// is private to this module, and used by one thread.
+// transform it. A "place" is one slot (shard position) of one partition (placement group of blobs),
+// and a "node" here is one disk. The draft tracks who holds each place now, who held it in the
+// previous table, and the load of each node. It is private to this module, and used by one thread.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,9 @@ class Draft {
     }
     [[nodiscard]] PlaceIndex first_of(std::uint16_t partition) const { return partition * width(); }
 
+    // Returns the node that holds the place now, or kUnassigned.
     [[nodiscard]] GroupIndex at(PlaceIndex place) const { return at_[place]; }
+    // Whether the caller of compute() wants the place to keep its node.
     [[nodiscard]] bool is_pinned(PlaceIndex place) const { return pinned_[place]; }
     // Whether its node already had it in the previous table, so that taking it away moves data.
     [[nodiscard]] bool is_kept(PlaceIndex place) const { return at_[place] == before_[place]; }
@@ -45,6 +47,7 @@ class Draft {
         return !is_pinned(place) && (scope == Scope::kAll || !is_kept(place));
     }
     [[nodiscard]] bool holds(std::uint16_t partition, GroupIndex node) const;
+    // How many places the node holds: in total, and in one slot of all partitions.
     [[nodiscard]] std::uint32_t load(GroupIndex node) const { return load_[node]; }
     [[nodiscard]] std::uint32_t load(GroupIndex node, std::uint32_t slot) const {
         return slot_load_[node * width() + slot];
@@ -56,6 +59,7 @@ class Draft {
         return wanted_[node].slot_least;
     }
     [[nodiscard]] std::uint32_t slot_most(GroupIndex node) const { return wanted_[node].slot_most; }
+    // The node's rendezvous hash for the partition (score.h). The lowest cost is preferred.
     [[nodiscard]] Cost cost(std::uint16_t partition, GroupIndex node) const;
     // A penalty for putting `node` into `place` when other nodes of its zone, or of its host, are
     // in the partition. It is 0 if there are none, and higher the lower their slots are. The
@@ -74,7 +78,7 @@ class Draft {
     }
     void swap(PlaceIndex one, PlaceIndex other);  // two assigned places of one partition
 
-    // The spread of a partition without what is in `place`.
+    // Fills `spread` with the nodes of the partition of `place`, except the holder of `place`.
     void load_spread_without(PlaceIndex place, Spread& spread) const;
 
     [[nodiscard]] Table table() const;  // every place must be assigned

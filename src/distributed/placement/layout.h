@@ -1,5 +1,6 @@
 // Computes the placement table, which assigns each slot (shard position) of each partition (group
-// of blobs) to a disk. In this module a "node" is one disk, and a "place" is one slot of one
+// of blobs) to a disk. A blob is the stored bytes of one object or part. In this module a "node" is
+// one disk, a "place" is one slot of one partition, and the "width" is the number of slots in a
 // partition. The computation is pure, thread-safe and uses only integers, so the same inputs give
 // the same table on every machine, whatever the order of the nodes. docs/adr/0016-placement.md has
 // the method and its reasons.
@@ -57,22 +58,22 @@ struct Node {
 Result<Table> compute(const Table* previous, std::span<const Node> nodes, std::uint32_t width,
                       std::span<const Place> pinned = {});
 
-// The same, and then nodes swap the slots that they have in a partition until the slots of each are
-// about as even as in a new table: rule 6 before rule 5. Each swap moves two places. A cluster that
-// grew node by node has its first nodes in the first slots, which small objects use.
+// Like compute(), but afterwards nodes swap the slots that they have in a partition until the slots
+// of each are about as even as in a new table: rule 6 before rule 5. Each swap moves two places. A
+// cluster that grew node by node has its first nodes in the first slots, which small objects use.
 Result<Table> compute_with_even_slots(const Table* previous, std::span<const Node> nodes,
                                       std::uint32_t width, std::span<const Place> pinned = {});
 
-// Some number of places of a node.
+// The number of places of one node.
 struct Share {
     DiskId node;
     std::uint32_t places = 0;
     bool operator==(const Share&) const = default;
 };
-// What rule 4 gives each node that may hold, rounded to whole places; ascending ids. Empty when
-// fewer than `width` nodes may hold.
+// Returns how many places rule 4 gives each node that may hold data, rounded, by ascending id. The
+// result is empty if fewer than `width` nodes may hold data.
 std::vector<Share> ideal_shares(std::span<const Node> nodes, std::uint32_t width);
-// What each node has; ascending ids, without those that have nothing.
+// Returns how many places each node has, by ascending id. Nodes without places are left out.
 std::vector<Share> shares_of(const Table& table);
 
 }  // namespace hamster::placement

@@ -1,6 +1,7 @@
-// The placement table, as a plain value. Every blob belongs to one partition, and its shard i is
-// stored on the disk in slot i of that partition. In this module a "node" is one disk. The
-// functions are pure and thread-safe. layout.h computes a table, and encoding.h serializes it.
+// The placement table, as a plain value. Every blob (the stored bytes of one object or part)
+// belongs to one partition (placement group), and its shard i is stored on the disk in slot i of
+// that partition. In this module a "node" is one disk. The functions are pure and thread-safe.
+// layout.h computes a table, and encoding.h serializes it.
 #pragma once
 
 #include <compare>
@@ -52,8 +53,9 @@ struct Table {
 // nullopt if it is valid.
 std::optional<std::string> flaw_of(const Table& table);
 
-// `by` takes exactly the places of `old`; nothing else changes. kPrecondition when a partition
-// would then have `by` twice. `by` is not zero and not `old`.
+// Returns a table in which `by` has exactly the places of `old`, and nothing else has changed.
+// Fails with kPrecondition if a partition would then have `by` twice. `by` must be neither zero nor
+// `old`.
 Result<Table> replace(const Table& table, const DiskId& old, const DiskId& by);
 
 }  // namespace hamster::placement

@@ -1,6 +1,7 @@
 // Computes the fault tolerance of a placement: how many zones, hosts or cluster nodes may fail at
-// once while every object stays readable. It evaluates the worst case over all partitions of an
-// actual table. `Node` (layout.h) describes one disk. The functions are pure and thread-safe.
+// once while every object stays readable. It evaluates the worst case over all partitions
+// (placement groups of blobs) of an actual table. `Node` (layout.h) describes one disk. The
+// functions are pure and thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,8 @@ struct Tolerance {
 Tolerance tolerance(const Table& table, std::span<const Node> nodes, std::uint32_t k,
                     std::uint32_t m);
 
-// Of something that has one part on each of these nodes, and can lose `spare` parts.
+// The tolerance of something that has one part on each of these disks and can lose `spare` parts,
+// such as a Raft quorum.
 Tolerance tolerance(std::span<const Node> nodes, std::uint32_t spare);
 
 }  // namespace hamster::placement

@@ -1,6 +1,7 @@
 // The hierarchy of failure domains (cluster, zones, hosts, disks) as a tree, with the share of the
 // placement table that each should hold. In this module a "node" is one disk, and a "place" is one
-// slot of one partition. The code is pure and thread-safe, and private to this module.
+// slot (shard position) of one partition (placement group of blobs). The code is pure and
+// thread-safe, and private to this module.
 //
 // A group is any vertex of the tree. The spread rule of layout.h demands that a group has at least
 // `least` and at most `most` slots of each partition. These are its share of a partition rounded
@@ -22,7 +23,7 @@ inline constexpr std::uint32_t kPlaceBits = 24;
 inline constexpr std::uint64_t kOnePlace = std::uint64_t{1} << kPlaceBits;
 // The share that equals one slot of every partition.
 inline std::uint64_t one_slot() { return kOnePlace * base::partitions(); }
-// Rounding down or up does not see differences smaller than this: shares are this exact.
+// Rounding ignores differences smaller than this, because shares are no more exact.
 inline constexpr std::uint64_t kInexact = kOnePlace / 64;
 
 constexpr std::uint32_t rounded_down(std::uint64_t share, std::uint64_t unit) {
@@ -40,14 +41,14 @@ struct Group {
     std::uint32_t size = 0;            // nodes in it
     std::uint32_t fair = 0;            // most slots of a partition, by the spread alone
     std::uint64_t weight = 0;          // of a node: 1 to 2^kWeightBits
-    std::uint64_t share = 0;           // at most fair * kOneSlot
-    std::uint32_t least = 0;           // slots of a partition
+    std::uint64_t share = 0;  // its target load, in 2^-24 places; at most fair * one_slot()
+    std::uint32_t least = 0;  // slots of a partition
     std::uint32_t most = 0;
 };
 
 class Tree {
   public:
-    // The nodes of `nodes` that may hold; at least `width` of them.
+    // Builds the tree of those `nodes` that may hold data. There must be at least `width` of them.
     Tree(std::span<const Node> nodes, std::uint32_t width);
 
     [[nodiscard]] std::uint32_t width() const { return width_; }
@@ -91,8 +92,8 @@ class Spread {
     // What the members of a group need: of a node 1 when it has a slot, else the sum over the
     // children of this or of their `least`, whichever is more.
     std::vector<std::uint32_t> needed_;
-    std::vector<std::uint32_t> needed_by_none_;
-    std::vector<GroupIndex> raised_;
+    std::vector<std::uint32_t> needed_by_none_;  // `needed_` while no node has a slot
+    std::vector<GroupIndex> raised_;             // the groups that clear() must reset
 };
 
 }  // namespace hamster::placement

@@ -1,7 +1,7 @@
-// Estimates how much of the disks' capacity large objects can fill with an erasure profile. The
-// shards of one object must lie on different disks, and are spread over hosts and zones, so a disk
-// that is much larger than the others is never filled. In this module a "node" is one disk. The
-// function is pure.
+// Estimates how much of the disks' capacity large objects can fill with an erasure profile (k+m).
+// The shards of one object must lie on different disks, and are spread over hosts and zones, so a
+// disk that is much larger than the others is never filled. In this module a "node" is one disk.
+// The function is pure.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,8 @@ struct Usable {
     std::vector<Unused> unused{};  // the nodes of which more than a twentieth is empty then
 };
 
-// For a table of `width` slots, or of the profile's if that is more. Nullopt: too few nodes may
-// hold, or the capacity of one is not known.
+// Computes the estimate for a table with `width` shard positions, or with k+m if that is more.
+// Returns nullopt if too few nodes may hold data, or if the capacity of one is not known.
 std::optional<Usable> usable_of(std::span<const Node> nodes, Profile profile, std::uint32_t width);
 
 }  // namespace hamster::placement
