@@ -1,6 +1,7 @@
-// Dedicated connections for shard data between nodes (Lane::kBodies). Each belongs to one I/O loop,
-// so that a slice (a 256 KiB piece of a shard) is read, encrypted and sent by one thread, and never
-// passes through the control loop, which runs Raft.
+// Dedicated connections for shard data between nodes (the traffic class, or "lane", Lane::kBodies).
+// Each belongs to one I/O loop (the event loop of one core), so that a slice (a 256 KiB piece of a
+// shard) is read, encrypted and sent by one thread, and never passes through the control loop,
+// which runs Raft.
 //
 // - `Peers` dials and accepts them and performs their handshake on the control loop, as for all
 //   other connections, so that trust is decided in one place. They are handed over to this class
@@ -50,7 +51,7 @@ class BodyLinks {
     // requests one in the background. Any loop.
     std::shared_ptr<Connection> find(const runtime::Executor& loop, base::NodeId node);
     [[nodiscard]] std::size_t loops() const { return loops_.size(); }
-    // In both directions. Any loop.
+    // Counts the incoming and outgoing connections. Any loop may call it.
     [[nodiscard]] std::size_t connections() const { return dialled_.load() + accepted_.load(); }
 
     // Like the methods of `Peers` with the same names. Call them after those, so that no connection
@@ -72,7 +73,7 @@ class BodyLinks {
     const std::size_t most_;
     const Answerer request_handler_;
     std::vector<std::unique_ptr<Loop>> loops_;
-    // by node: the loop that gets its next incoming connection
+    // For each node, the loop that gets its next incoming connection.
     std::map<base::NodeId, std::size_t> turns_;
     std::map<base::NodeId, std::deque<Loop*>> dials_;  // the first one is under way
     std::size_t first_turn_ = 0;

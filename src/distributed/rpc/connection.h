@@ -10,9 +10,10 @@
 // - All queues are bounded. What does not fit is rejected at once.
 // - Corrupt bytes, an unknown frame, or a peer that is silent for too long end the connection. An
 //   ended connection is never reopened.
-// - On the lane for shard data (Lane::kBodies), requests and responses are `SplitMessage` values.
-// One
-//   Connection performs the handshake and hands the stream over to another, which serves it.
+// - A connection has one lane (traffic class; see handler.h). On the lane for shard data
+//   (Lane::kBodies), requests and responses are `SplitMessage` values: a small head and a large
+//   body. There, one Connection performs the handshake and hands the stream over to another, which
+//   serves it.
 //
 // A Connection runs on one event loop. Create it as a shared_ptr, and keep it until run() ends.
 #pragma once
@@ -73,7 +74,7 @@ struct BodyConnectionSink {
 // The identity and the settings of the local node. Shared by all of its connections, and must
 // outlive them.
 struct LocalEndpoint {
-    runtime::World* world = nullptr;
+    runtime::World* world = nullptr;  // the clock, disk, network and random source
     Handler* handler = nullptr;
     base::ClusterId cluster;
     base::NodeId node;
@@ -84,8 +85,10 @@ struct LocalEndpoint {
     ConnectionLimits limits{};
     // Returns what a Hello says about the node that is being dialled. May be unset.
     std::function<std::optional<DialTarget>(const base::NodeId&)> describe{};
-    // This node's recovery epoch. If unset, the node has never been through a recovery.
+    // Returns this node's recovery epoch (hello.h). If unset, the node has never been through a
+    // recovery.
     std::function<Epoch()> epoch{};
+    // Returns whether this node runs on its original data directory or on a copy.
     std::function<Provenance()> provenance{};
 };
 
@@ -109,6 +112,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // Runs the connection: waits for the stream, performs the handshake, and serves until the
     // connection has ended and all its tasks have finished. Call it once.
     runtime::Task<void> run(runtime::Task<Result<StreamPtr>> stream);
+    // Like run(), for a connection that was taken over after its handshake.
     runtime::Task<void> go_on();
     // Ends the connection at once, with `why`; run() then ends as soon as the handlers have.
     void end(Error why);
@@ -120,7 +124,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     // task waits for the response, and may outlive the connection.
     runtime::Task<Result<std::string>> call(Method method, std::string payload,
                                             runtime::Time deadline);
-    // The same on the lane for bodies.
+    // Like call(), on the lane for shard data.
     runtime::Task<Result<base::SplitMessage>> call_with_body(Method method,
                                                              base::SplitMessage message,
                                                              runtime::Time deadline);
@@ -162,10 +166,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
     runtime::Task<void> wind_up();
     PendingCalls::PendingPtr begin_call(Method method, base::SplitMessage message,
                                         runtime::Time deadline);
+    // Returns why a call cannot be made now, or nullopt if it can.
     [[nodiscard]] std::optional<Error> obstacle(std::size_t bytes, runtime::Time deadline) const;
     void keep_alive();
     runtime::Task<void> watch();
     runtime::Task<void> wake_at(runtime::Time time);
+    // Returns false, and drops the frame, if the queue is full.
     bool enqueue(Frame frame, Urgency urgency, base::Buffer body = {});
 
     // connection_serve.cc: reading and writing the stream.
@@ -204,7 +210,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::deque<Outgoing> outgoing_;
     std::size_t queued_bytes_ = 0;  // of outgoing_ and of what is being written
     runtime::Signal filled_;
-    std::size_t served_ = 0;
+    std::size_t served_ = 0;  // the peer's requests that are in progress
     std::size_t served_bytes_ = 0;
 
     runtime::Time handshake_deadline_ = runtime::Time::never();

@@ -22,9 +22,9 @@ inline constexpr std::size_t kFrameHeaderBytes = 32;
 // created any more.
 inline constexpr std::size_t kMaxControlFrame = 10 * 1024 * 1024;
 inline constexpr std::size_t kMaxPayload = kMaxControlFrame - kFrameHeaderBytes;
-// On the lane for shard data (Lane::kBodies), the payload of a request or response ends with the
-// length of a body, which follows the frame. The frame's checksums do not cover the body, so the
-// payload must carry a checksum for it.
+// On a connection for shard data (Lane::kBodies), the payload of a request or response ends with
+// the length of a body, which follows the frame. The frame's checksums do not cover the body, so
+// the payload must carry a checksum for it.
 inline constexpr std::size_t kBodyLengthBytes = 4;
 inline constexpr std::size_t kMaxBody = 1024 * 1024;
 
@@ -51,9 +51,9 @@ struct Frame {
 
 using FrameHeaderBytes = std::array<std::byte, kFrameHeaderBytes>;
 
-// What goes before the payload. The payload must not be longer than kMaxPayload.
+// Returns the header of a frame. The payload must not be longer than kMaxPayload.
 FrameHeaderBytes encode_header(const Frame& frame);
-// Header and payload in one piece.
+// Returns the header and the payload in one string.
 std::string encode_frame(const Frame& frame);
 void add_body_length(std::string* payload, std::size_t length);
 // Removes the body length from the end of the payload, and returns it. Fails with kCorrupt or

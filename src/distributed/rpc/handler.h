@@ -1,7 +1,7 @@
 // The server side of the RPC layer between nodes. The rpc module only moves opaque payloads; a node
 // implements `Handler` to serve requests and one-way messages, to decide which peers may connect,
-// and to learn when connections open and close. This file also defines method numbers and lanes,
-// which callers need too.
+// and to learn when connections open and close. This file also defines method numbers and lanes
+// (traffic classes), which callers need too.
 #pragma once
 
 #include <cstdint>
@@ -34,7 +34,8 @@ class Handler {
     // finish in bounded time, because stop() waits for it.
     virtual runtime::Task<Result<std::string>> on_call(base::NodeId from, Method method,
                                                        std::string payload) = 0;
-    // The same on the lane for bodies. A body is at most kMaxBody.
+    // Like on_call(), for Lane::kBodies. The message has a small head and a body of shard data,
+    // which is at most kMaxBody bytes.
     virtual runtime::Task<Result<base::SplitMessage>> on_call_with_body(
         base::NodeId /*from*/, Method /*method*/, base::SplitMessage /*parcel*/) {
         co_return fail(Code::kUnsupported, "no bodies are taken here");
@@ -49,8 +50,8 @@ class Handler {
     virtual void on_connected(base::NodeId /*node*/) {}
     // A connection with the node has ended, or could not be opened. Must not block.
     virtual void on_disconnected(base::NodeId /*node*/) {}
-    // An admitted node has sent its Hello, even if its recovery epoch differs from ours. Must not
-    // block.
+    // An admitted node has sent its Hello (the handshake message), even if its recovery epoch
+    // differs from ours; see hello.h. Must not block.
     virtual void on_hello(const Hello& /*hello*/) {}
     // A node of another cluster has dialled us. Its Hello is not authenticated. Must not block.
     virtual void on_foreign_cluster(const Hello& /*hello*/) {}

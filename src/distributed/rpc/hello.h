@@ -62,8 +62,9 @@ struct Hello {
     base::ClusterId cluster;
     base::NodeId node;
     Lane lane = Lane::kControl;
-    std::optional<DialTarget> sought = std::nullopt;  // older releases do not send it
-    Epoch epoch{};                                    // older releases do not send it
+    // whom the sender has dialled; older releases do not send it
+    std::optional<DialTarget> sought = std::nullopt;
+    Epoch epoch{};  // older releases do not send it
     Provenance provenance = Provenance::kOriginal;
     bool operator==(const Hello&) const = default;
 };

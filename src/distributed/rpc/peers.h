@@ -101,7 +101,7 @@ class Peers {
     // Returns a connection to queue a message on, and dials one if necessary.
     Result<ConnectionPtr> reach(base::NodeId to, Lane lane);
     [[nodiscard]] bool is_dialled(base::NodeId node, Lane lane) const;  // by us, and open
-    // One that is open and was accepted; null: there is none.
+    // Returns an open connection that the node has dialled, or null.
     [[nodiscard]] ConnectionPtr accepted_from(base::NodeId node, Lane lane) const;
     // Whether a connection with the node, on any lane and in either direction, has opened after
     // `since` and is still open.

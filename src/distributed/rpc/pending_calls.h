@@ -32,13 +32,14 @@ class PendingCalls {
     // Returns a call that has already failed with `error`, for a request that was never sent.
     static PendingPtr refused(Error error);
     static runtime::Task<Result<base::SplitMessage>> wait_for(PendingPtr pending);
-    // For lanes whose responses have no body: returns only the head.
+    // For connections without shard data, whose responses have no body: returns only the head.
     static runtime::Task<Result<std::string>> wait_for_head(PendingPtr pending);
 
     // Registers a call under the id next_id().
     PendingPtr add(runtime::Time deadline);
     // Completes a call. An unknown id is ignored, because that call has already timed out.
     void settle(std::uint64_t id, Result<base::SplitMessage> answer);
+    // Fails the overdue calls with kTimeout. `peer` is named in the error.
     void expire(runtime::Time now, const base::NodeId& peer);
     void fail_all(const Error& error);
 
