@@ -3,9 +3,12 @@
 // the Raft log, the vote and the checkpoints, from which the metadata store can be rebuilt. The
 // store itself exists once: on one disk, or in the fast directory, an optional directory on an SSD.
 //
+// A disk is a directory that the node stores in. Its drive (runtime::Drive) is the open handle
+// through which all its I/O goes, and its device is the hardware below it, which disks may share.
+//
 // The set runs no task of its own: the node calls maintain() periodically. It must be used on the
-// control loop. Calls may overlap unless their comment says otherwise. See
-// docs/internals/mirrors.md.
+// control loop (the node's event loop for Raft and background work). Calls may overlap unless their
+// comment says otherwise. See docs/internals/mirrors.md.
 #pragma once
 
 #include <chrono>
@@ -29,11 +32,11 @@ namespace hamster::disks {
 inline constexpr std::string_view kLabelFile = "disk.label";
 
 struct NewDisk {
-    std::string path;  // absolute; an empty directory, or a disk that this node had
-    base::DiskId replaces;
-    bool allows_same_device = false;  // as another disk, or as the system
-    bool may_create = false;          // the directory
-    std::uint32_t after_number = 0;   // Node.last_disk_number
+    std::string path;                 // absolute; an empty directory, or a disk that this node had
+    base::DiskId replaces;            // the disk that it replaces; zero: none
+    bool allows_same_device = false;  // it may share a device with another disk or the system
+    bool may_create = false;          // create the directory if it is missing
+    std::uint32_t after_number = 0;   // its number will be above this (Node.last_disk_number)
 };
 
 struct SetOptions {
@@ -48,7 +51,8 @@ struct SetOptions {
     bool accepts_too_few = false;
     // The missing disks are given up only if add() would take this one.
     std::optional<NewDisk> replacement;
-    runtime::Micros hang_limit = std::chrono::seconds(10);  // for Drive::guard()
+    // I/O that takes longer cuts the drive off; see Drive::guard().
+    runtime::Micros hang_limit = std::chrono::seconds(10);
     // Verifies one disk's copy of a checkpoint. Called only where the mirrors differ.
     std::function<runtime::Task<bool>(runtime::Disk*, std::string path)> is_whole_checkpoint;
     // Called to free space on a full mirror. Returns true if the write is worth a retry. It must
@@ -68,12 +72,12 @@ struct Member {
     std::uint32_t shares_with = 0;          // lowest disk number on the same device; 0: not shared
     base::DiskId replaces;                  // as given to add()
     std::shared_ptr<runtime::Drive> drive;  // locked. Null: it is out of use
-    std::string why_out;
-    bool is_missing = false;        // no path has its label
-    bool may_be_read_only = false;  // it is out of use, but neither hangs nor is missing
-    bool is_new = false;            // until note_ready(): its shard store may not exist yet
+    std::string why_out;                    // why it is out of use
+    bool is_missing = false;                // no path has its label
+    bool may_be_read_only = false;          // it is out of use, but neither hangs nor is missing
+    bool is_new = false;                    // until note_ready(): its shard store may not exist yet
     bool is_mirror = false;
-    bool has_store = false;
+    bool has_store = false;   // the metadata store is on it
     bool is_unnamed = false;  // not among SetOptions::paths
 };
 
@@ -109,10 +113,10 @@ class DiskSet {
                                                                 SetOptions options);
     virtual ~DiskSet() = default;
 
-    // The World of the node's control loop, to be used only there. Its Disk mirrors files as
-    // mirror/file_scope.h defines, and its space() is the minimum over the mirrors and the location
-    // of the metadata store. For files that each disk has for itself it uses an arbitrary mirror,
-    // so use Member::drive for those.
+    // The World (clock, disk, network and random source) of the node's control loop, to be used
+    // only there. Its Disk mirrors files as mirror/file_scope.h defines, and its space() is the
+    // minimum over the mirrors and the location of the metadata store. For files that each disk has
+    // for itself it uses an arbitrary mirror, so use Member::drive for those.
     virtual runtime::World* world() = 0;
     // Sets the node id, from which the id of disk 1 is derived. Call it after init or join; open()
     // does so if the disks already hold a node.
@@ -122,6 +126,7 @@ class DiskSet {
     // Sorted by number. A disk whose drive is cut off (fails all I/O) is out of use. A disk that
     // has come back has a new Drive object.
     [[nodiscard]] virtual std::vector<Member> members() const = 0;
+    // Returns the configured paths that are no disks of the node.
     [[nodiscard]] virtual std::vector<UnusedPath> unused_paths() const = 0;
     // The drive of the fast directory, or null if there is no usable one. It changes only in
     // reopen(). The name `meta/` there is reserved for the metadata store.
@@ -149,7 +154,8 @@ class DiskSet {
     // Searches for a disk that is out of use, and uses it again. Its old drive and files must have
     // been released.
     virtual runtime::Task<Result<Member>> retry(base::DiskId disk) = 0;
-    // Checks the configured paths and `paths`. It writes nothing.
+    // Searches the configured paths and `paths` for former disks, and with `searches_machine` also
+    // the machine's mount points. It writes nothing.
     virtual runtime::Task<std::vector<FormerDisk>> find_former_disks(std::set<std::string> paths,
                                                                      bool searches_machine) = 0;
     // Call it after the node has closed. It advances the labels, so that they are newer than those

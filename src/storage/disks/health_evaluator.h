@@ -1,6 +1,6 @@
 // Decides whether a disk is dying. The inputs are the latencies of its probes (identical small
 // durable writes), its I/O errors, and the latencies that other nodes report for their disks. It
-// does no I/O; `Watch` feeds it. docs/internals/disks.md has the rules and their reasons.
+// does no I/O; `HealthMonitor` feeds it. docs/internals/disks.md has the rules and their reasons.
 //
 // Latency that the node's own load explains counts neither for nor against the disk. The baseline
 // (the usual latency of a probe) is not updated while the disk counts as slow.
@@ -47,6 +47,7 @@ class HealthEvaluator {
         runtime::Micros took;
         runtime::Micros unexplained;  // its share of `took`, beside the other work of this node
     };
+    // How many of the latest samples count for the disk, and how many against it.
     struct Tally {
         std::size_t quick = 0;
         std::size_t slow = 0;  // the rest were slow under load, or not slow enough

@@ -1,7 +1,7 @@
 // Monitors the health of one disk of this node. A background job times a small durable write (a
 // probe) in each interval, and passes the latency and the disk's error count to `HealthEvaluator`.
 // Changes of the verdict are logged and reported through a callback; acting on them is up to the
-// owner. It runs on the control loop.
+// owner. It runs on the control loop (the node's event loop for Raft and background work).
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ namespace hamster::disks {
 
 class HealthMonitor {
   public:
+    // The callbacks that connect the monitor with the rest of the node.
     struct Links {
         // Returns the recent reports about the other disks.
         std::function<std::vector<Vitals>()> others;
@@ -28,7 +29,7 @@ class HealthMonitor {
         std::function<void(const Vitals&)> tell;
     };
 
-    // The pointers outlive it.
+    // The pointers must outlive this object. `control->disk` is the disk that is monitored.
     HealthMonitor(runtime::World* control, jobs::Runner* runner, runtime::Micros interval,
                   Links links, base::Metrics* metrics);
 
@@ -49,8 +50,8 @@ class HealthMonitor {
     // Otherwise it is empty.
     [[nodiscard]] std::string failure() const;
     [[nodiscard]] const HealthEvaluator& judge() const { return *evaluator_; }
-    // Calls HealthEvaluator::accept(), and returns when the result is durable. After an error it
-    // still applies until the node stops.
+    // Declares that the disk's current latency is normal (HealthEvaluator::accept()), and returns
+    // when that is durable. After an error it still applies until the node stops.
     runtime::Task<Result<void>> accept();
 
   private:
@@ -67,7 +68,7 @@ class HealthMonitor {
     base::Counter& errors_;
     std::string name_;  // name_ and mark_ are empty for a node's only disk
     std::string mark_;
-    bool is_emptied_ = false;
+    bool is_emptied_ = false;           // the file `mark_` is gone
     std::uint64_t disk_errors_ = 0;     // as Disk::errors() was last
     std::uint64_t durable_writes_ = 0;  // of the disk, when the last probe began
     runtime::Time probed_;

@@ -1,6 +1,6 @@
 // The health summary of one disk, which a node reports to the other nodes. They compare their own
-// disks with it, to tell a dying disk from a slowdown of all (see `Judge`). A probe is the small
-// durable write with which a node tests its disk periodically.
+// disks with it, to tell a dying disk from a slowdown of all (see `HealthEvaluator`). A probe is
+// the small durable write with which a node tests its disk periodically.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 // The runtime state of one open disk of a node, or of the fast directory (the optional SSD
-// directory for the metadata store): its drive, its open label file, and its role in mirroring the
-// metadata. An object serves from the opening until the disk goes out of use; a disk that returns
+// directory for the metadata store): its drive (the handle through which all its I/O goes), its
+// open label file, and its role in mirroring the metadata. A disk is a directory that the node
+// stores in. An object serves from the opening until the disk goes out of use; a disk that returns
 // gets a new one. It is held by shared pointers, and used only on the control loop.
 #pragma once
 
@@ -28,7 +29,7 @@ struct AttachedDisk {
     [[nodiscard]] runtime::Disk* disk() const { return &drive->disk(); }
 
     std::shared_ptr<runtime::Drive> drive;
-    // The random id in its label.
+    // The random id in its label, by which the set record (the node's list of disks) names it.
     std::string key;
     std::uint32_t number = 0;  // 0: the fast directory
     std::unique_ptr<runtime::File> label;

@@ -1,8 +1,9 @@
-// Chooses the authoritative copy of a metadata file when the node's mirror disks differ, as after a
-// power cut, bit rot, or the rollback of one disk. Log files are ranked by how many intact groups
-// (batches of records) they hold, checkpoints are verified by a callback, and small files are
-// compared with the checksums in the `MirrorState`. `Resync` then repairs the other copies. It only
-// reads, and runs on the control loop.
+// Chooses the authoritative copy of a metadata file when the node's mirrors (the disks that hold
+// its Raft log and checkpoints) differ, as after a power cut, bit rot, or the rollback of one disk.
+// Log files are ranked by how many intact groups (batches of records) they hold, checkpoints are
+// verified by a callback, and small files are compared with the checksums in the `MirrorState`,
+// which each mirror has in its label file. `Resync` then repairs the other copies. It only reads,
+// and runs on the control loop.
 #pragma once
 
 #include <functional>
@@ -19,6 +20,7 @@ using CheckpointCheck = std::function<runtime::Task<bool>(runtime::Disk*, std::s
 
 inline bool is_log_file(std::string_view path) { return path.ends_with(".wal"); }
 inline bool is_checkpoint(std::string_view path) { return path.ends_with(".checkpoint"); }
+// Whether the file is a RocksDB table file that belongs to a checkpoint.
 inline bool is_copied_table(std::string_view path) {
     return path.starts_with("checkpoints") && path.ends_with(".sst");
 }

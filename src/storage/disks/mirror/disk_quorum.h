@@ -1,7 +1,8 @@
-// A small quorum protocol among the disks of one node. Every disk's label holds the set record,
-// which lists the disks and says which of them are current mirrors of the metadata. A record is
-// committed when at least half of the disks have it, and a start must read more than half. The two
-// quorums intersect, so a start never trusts a mirror that has missed an acknowledged write.
+// A small quorum protocol among the disks of one node. Every disk's label file holds the set
+// record, which lists the disks and says which of them are current mirrors of the metadata, that
+// is, hold its Raft log and checkpoints. A record is committed when at least half of the disks have
+// it, and a start must read more than half. The two quorums intersect, so a start never trusts a
+// mirror that has missed an acknowledged write.
 //
 // `DiskQuorum` holds the open disks and the current record, and commits changes one at a time. It
 // runs on the control loop. See docs/internals/mirrors.md#the-record.
@@ -16,23 +17,27 @@
 namespace hamster::disks {
 
 using Entry = proto::SetRecord::Entry;
+// A set of disk numbers, such as 3 for the disk n1/d3.
 using Numbers = std::set<std::uint32_t>;
 
 Numbers numbers_of(const AttachedDisks& attached_disks);
+// Whether these disks suffice to commit the record, and whether they suffice for a start.
 bool is_write_quorum(const proto::SetRecord& record, const Numbers& disks);
 bool is_start_quorum(const proto::SetRecord& record, const Numbers& disks);
-// Returns the record's entry for the disk with this key, or null.
+// Returns the record's entry for the disk with this key (the random id in its label), or null.
 const Entry* entry_with(const proto::SetRecord& record, std::string_view key);
 // Copies the path and the device details of `drive` into `entry`.
 void describe(const runtime::Drive& drive, Entry* entry);
+// Whether two directories have a physical device in common, so that they fail together.
 bool share_device(const runtime::Device& a, const runtime::Device& b);
-// `attached_disk`, and those that share a device with it, also by way of others. They count as one
-// device.
+// Returns `attached_disk` and those of `among` that share a device with it, directly or through
+// others. They count as one device.
 AttachedDisks on_device_of(const AttachedDiskPtr& attached_disk, AttachedDisks among);
 
 class DiskQuorum {
   public:
     using Change = std::function<void(proto::SetRecord*)>;
+    // Frees space on a full disk, and returns true if the write is worth a retry.
     using MakeRoom = std::function<runtime::Task<bool>(AttachedDiskPtr)>;
 
     DiskQuorum(runtime::World* world, MakeRoom make_room)
@@ -40,6 +45,7 @@ class DiskQuorum {
 
     [[nodiscard]] const proto::SetRecord& record() const { return record_; }
     [[nodiscard]] bool has_labels() const { return !record_.set_id().empty(); }
+    // Whether this process has written the record.
     [[nodiscard]] bool has_written(const proto::SetRecord& record) const {
         return run_ != 0 && record.run() == run_;
     }
@@ -71,19 +77,21 @@ class DiskQuorum {
     // The disks whose label is damaged. The next change() repairs them.
     runtime::Task<AttachedDisks> find_damaged_labels();
 
-    // Why nothing can be written until resume().
+    // The error that prevents all writes until resume(), or nullopt.
     [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+    // Sets failure(), unless it is set already, and returns it.
     std::unexpected<Error> give_up(std::string why);
 
   private:
     runtime::Task<Result<void>> commit(Change how);
     void describe_attached_disks(proto::SetRecord* record) const;
     runtime::Task<Result<void>> write_to_all(proto::SetRecord record);
+    // Returns false, and demotes the disk, if the write fails.
     runtime::Task<bool> write_to(AttachedDiskPtr attached_disk, const proto::SetRecord* record);
 
     runtime::World* world_;
     MakeRoom make_room_;
-    std::uint64_t run_ = 0;
+    std::uint64_t run_ = 0;  // the id of this process in the records; see lineage.h
     proto::SetRecord record_;
     AttachedDisks attached_disks_;
     Numbers recorded_mirrors_;  // the mirrors of the committed record and of those in flight

@@ -1,6 +1,8 @@
-// The write path of the metadata mirrors. It performs one file operation in parallel on all disks
-// that hold the file, and combines the results into one. A disk that misses the operation loses its
-// role before the caller gets the result, so a stale copy is never taken for a current one.
+// The write path of the metadata mirrors, the disks of a node that hold its Raft log and
+// checkpoints. It performs one file operation in parallel on all disks that hold the file, and
+// combines the results into one. A disk that misses the operation loses its role (which files it
+// receives; see attached_disk.h) before the caller gets the result, so a stale copy is never taken
+// for a current one.
 //
 // It also tracks the open files, so that `Resync` can add a mirror while the node writes.
 // `MirroredDisk` and its files are the callers. It runs on the control loop.
@@ -41,8 +43,9 @@ class FanOut {
     void resume() { turns_.release(kAllTurns); }
 
     // Runs `step` on all disks with at least this role, and succeeds if it succeeds on one mirror.
-    // The disks on which it fails lose their role, which is durable in the set record before this
-    // returns. The exception is the error code `shared`: it fails the change, and demotes no disk.
+    // The disks on which it fails lose their role, which is durable in the set record (the node's
+    // list of disks) before this returns. The exception is the error code `shared`: it fails the
+    // change, and demotes no disk.
     runtime::Task<Result<void>> run(Role role, Step step, std::optional<Code> shared = {});
     // Increments MirrorState::count, and writes the `MirrorState` to all mirrors.
     runtime::Task<Result<void>> count();

@@ -1,7 +1,7 @@
 // Decides, from the path alone, which disks of a node hold a file of its data directory: all disks,
-// the mirrors of the metadata, or just one. `MirroredDisk` routes each operation by it, and the
-// resynchronization uses it to know what to copy. The functions are pure.
-// docs/formats/data-directory.md lists the files.
+// the mirrors (the disks that hold the Raft log and the checkpoints), or just one. `MirroredDisk`
+// routes each operation by it, and the resynchronization uses it to know what to copy. The
+// functions are pure. docs/formats/data-directory.md lists the files.
 #pragma once
 
 #include <cstdint>
@@ -43,7 +43,7 @@ inline constexpr std::string_view kEssentialFiles[] = {"ca.crt",
 // Whether names in this directory can have FileScope::kStore.
 bool may_hold_stores(std::string_view dir);
 
-// "" for a name in the top directory.
+// Returns the directory of a path, or "" for a name in the top directory.
 std::string parent_of(std::string_view path);
 std::string path_in(std::string_view dir, std::string_view name);
 // Whether `path` is `dir` or lies below it.

@@ -1,8 +1,8 @@
 // Reads and writes disk.label, the superblock of each disk of a node. It holds the disk's identity,
-// a copy of the set record (the list of all disks of the node and their roles) and, on a metadata
-// mirror, the `MirrorState`. The file is overwritten in place, so a full disk can still take a new
-// record. Each part is stored twice, so a torn write leaves one valid copy. The format is in
-// docs/formats/disk-label.md.
+// a copy of the set record (the list of all disks of the node and their roles) and, on a mirror (a
+// disk that holds the Raft log and the checkpoints), the `MirrorState`. The file is overwritten in
+// place, so a full disk can still take a new record. Each part is stored twice, so a torn write
+// leaves one valid copy. The format is in docs/formats/disk-label.md.
 #pragma once
 
 #include <cstdint>
@@ -28,15 +28,18 @@ struct MirrorState {
     std::map<std::uint64_t, std::uint64_t> sums;
     bool operator==(const MirrorState&) const = default;
 };
+// Returns the 64-bit XXH3 hash of the text.
 std::uint64_t sum_of(std::string_view text);
 
 std::string encode_label(const proto::DiskLabel& label);
-// kCorrupt; kUnsupported if it is of a later release.
+// Fails with kCorrupt if the bytes are damaged, and with kUnsupported if a later release wrote
+// them.
 Result<proto::DiskLabel> decode_label(std::string_view bytes);
 std::string encode_mirror_state(const MirrorState& mirror_state);
 // Returns an empty `MirrorState` if the bytes are damaged.
 MirrorState decode_mirror_state(std::string_view bytes);
 
+// Whether the record `a` supersedes `b`.
 bool is_later(const proto::SetRecord& a, const proto::SetRecord& b);
 // A file's "birth" is its creation time and inode number. They change when the file is copied,
 // which reveals a restored backup.

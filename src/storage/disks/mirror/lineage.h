@@ -11,7 +11,7 @@
 
 namespace hamster::disks {
 
-// Notes that the process `run` writes the next numbers of this record.
+// Records that the process with the id `run` writes the next versions of this record.
 void note_run(proto::SetRecord* record, std::uint64_t run);
 
 // Whether `label` is not among the known ancestors of `newest`. False if an earlier release has

@@ -19,8 +19,9 @@ struct MergedLog {
     std::uint64_t last_group = 0;
 };
 
-// The first of `mirrors` is preferred where several copies verify. Nullopt: something that was
-// written is intact in no copy. A torn last group is no damage, because it was never acknowledged.
+// The first of `mirrors` is preferred where several copies verify. Returns nullopt if something
+// that was written is intact in no copy. A torn last group is no damage, because it was never
+// acknowledged.
 runtime::Task<std::optional<MergedLog>> merge_log_file(AttachedDisks mirrors, std::string path);
 
 }  // namespace hamster::disks

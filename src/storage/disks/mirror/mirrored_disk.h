@@ -1,8 +1,9 @@
 // Presents the disks of a node as one data directory, like a RAID 1 at the level of files. The code
 // above it uses the ordinary runtime::Disk interface. file_scope.h decides by the path whether a
-// file is written to all disks, to the metadata mirrors, or only to the location of the metadata
-// store. A replicated write succeeds as long as one mirror takes it (see `FanOut`). It must be used
-// on the control loop.
+// file is written to all disks, to the mirrors (the disks that hold the Raft log and the
+// checkpoints), or only to the location of the metadata store. A replicated write succeeds as long
+// as one mirror takes it (see `FanOut`). It must be used on the control loop (the node's event loop
+// for Raft and background work).
 #pragma once
 
 #include "disks/mirror/fan_out.h"
@@ -10,7 +11,8 @@
 namespace hamster::disks {
 
 // This file records its own inode, to detect a copied node (cluster/identity/copy_files.h). The
-// inode differs from disk to disk, so inode() returns a substitute that the set record holds.
+// inode differs from disk to disk, so inode() returns a substitute that the set record (the node's
+// list of disks) holds.
 inline constexpr std::string_view kBirthOfNode = "disk.birth";
 
 class MirroredDisk final : public runtime::Disk {

@@ -1,6 +1,7 @@
 // The runtime::File that MirroredDisk::open() returns for a file with copies on several disks. A
-// write goes to all copies through `FanOut`, and a read is served by the first mirror that can read
-// it. `fan` must outlive the file, which must be used on the control loop.
+// write goes to all copies through `FanOut`, and a read is served by the first mirror (a disk with
+// a current copy) that can read it. `fan` must outlive the file, which must be used on the control
+// loop.
 #pragma once
 
 #include "disks/mirror/fan_out.h"

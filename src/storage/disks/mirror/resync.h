@@ -1,7 +1,9 @@
 // Resynchronizes the copies of the metadata files on a node's disks, like the resync of a RAID 1.
 // It does so in three cases: for all mirrors at a start, for a disk that gets a role while the node
-// writes, and in a scrub for copies that have become corrupt. A mirror that fails meanwhile is
-// demoted, unless it is the last one. It runs on the control loop. See docs/internals/mirrors.md.
+// writes, and in a scrub for copies that have become corrupt. A mirror is a disk that holds the
+// Raft log and the checkpoints, and a disk's role says which files it receives (attached_disk.h). A
+// mirror that fails meanwhile is demoted, unless it is the last one. It runs on the control loop.
+// See docs/internals/mirrors.md.
 #pragma once
 
 #include <utility>
@@ -40,7 +42,8 @@ class Resync {
     // Copies what the disk needs for the next higher role, and gives it that role. Writes are
     // paused only for the last few chunks. At most one call per disk may run.
     runtime::Task<Result<void>> promote(AttachedDiskPtr attached_disk);
-    // Deletes the mirrored files from a disk that no set record lists as a mirror.
+    // Deletes the mirrored files from a disk that no set record (the node's list of disks) lists as
+    // a mirror.
     static runtime::Task<DiskResult<>> wipe_mirror(AttachedDiskPtr attached_disk);
     // Compares all copies while the node writes, and repairs those that differ. `found` may be
     // null.
@@ -48,9 +51,11 @@ class Resync {
     // Copies the metadata store, which must be closed, to a disk that has none.
     runtime::Task<DiskResult<>> copy_store(AttachedDiskPtr from, AttachedDiskPtr to);
 
-    // See DiskSet::take_unreadable_checkpoint().
+    // Returns the path of a checkpoint whose read errors have prevented a new mirror since the last
+    // call, or "".
     std::string take_unreadable_checkpoint() { return std::exchange(unreadable_checkpoint_, {}); }
 
+    // While it is set, long comparisons and copies end early.
     void set_interrupted(bool is_over) { is_over_ = is_over; }
     [[nodiscard]] bool is_interrupted() const { return is_over_; }
 

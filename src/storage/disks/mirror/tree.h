@@ -1,7 +1,7 @@
-// The file operations with which the metadata mirrors of a node are resynchronized: they list,
-// compare, copy and remove directory trees across disks. Their errors name the disk that failed, so
-// that the caller can demote the right one. Comparisons and copies end early once the flag
-// `*is_over` is set. They run on the control loop.
+// The file operations with which the metadata mirrors of a node (the disks that hold its Raft log
+// and checkpoints) are resynchronized: they list, compare, copy and remove directory trees across
+// disks. Their errors name the disk that failed, so that the caller can demote the right one.
+// Comparisons and copies end early once the flag `*is_over` is set. They run on the control loop.
 #pragma once
 
 #include <expected>
@@ -34,9 +34,10 @@ runtime::Task<DiskResult<Tree>> list_tree(AttachedDiskPtr attached_disk, FileSco
 runtime::Task<DiskResult<>> prune_tree(AttachedDiskPtr attached_disk, Tree has, Tree keeps);
 runtime::Task<DiskResult<>> wipe_tree(AttachedDiskPtr attached_disk, FileScope scope);
 
-// 0 if it cannot be opened.
+// Returns the size of the file on this disk, or 0 if it cannot be opened.
 runtime::Task<std::uint64_t> size_on(AttachedDiskPtr attached_disk, std::string path);
-// Whether all have the file, with one size and the same first `most_bytes`. False once *is_over.
+// Whether all disks have the file, with the same size and the same first `most_bytes`. Returns
+// false once `*is_over` is set.
 runtime::Task<bool> copies_agree(AttachedDisks attached_disks, std::string path,
                                  std::uint64_t most_bytes, const bool* is_over);
 
@@ -47,13 +48,13 @@ struct CopyRequest {
     const bool* is_over;
     bool skips_bad_sectors = false;  // they become zeros
 };
-// A new file takes the place of the old one, atomically.
+// Copies into a new file, which atomically replaces the old one.
 runtime::Task<DiskResult<>> replace_copy(CopyRequest what);
 // Overwrites in place, so open files see the change. It writes only blocks that differ, so a power
 // cut cannot tear a correct block. Empty `chunks` means the whole file.
 runtime::Task<DiskResult<>> patch_copy(CopyRequest what, std::set<std::uint64_t> chunks = {});
-// These two do the same with bytes from memory, which outlive the call. The second makes a missing
-// file, and returns whether it has changed anything.
+// These two are like replace_copy() and patch_copy(), but take the bytes from `content`, which must
+// outlive the call. The second creates a missing file, and returns whether it has changed anything.
 runtime::Task<Result<void>> replace_content(AttachedDiskPtr attached_disk, std::string path,
                                             std::string_view content);
 runtime::Task<Result<bool>> patch_content(AttachedDiskPtr attached_disk, std::string path,

@@ -1,7 +1,7 @@
 // Makes directories part of a node: the disks of a new node, an added disk, a disk that returns,
 // and the fast directory (the optional SSD directory for the metadata store). It refuses a new disk
 // that holds other data, is not mounted, overlaps with another disk or, unless allowed, shares its
-// device. `DiskSet` calls it on the control loop, one call at a time.
+// device (the hardware below it). `DiskSet` calls it on the control loop, one call at a time.
 #pragma once
 
 #include "disks/set/set_state.h"
@@ -16,13 +16,14 @@ Result<void> check_not_unmounted(const SetOptions& options, const ScannedPath& s
 
 // Labels the directories of a new node. It writes nothing unless all are suitable.
 runtime::Task<Result<void>> create_set(SetState* set, std::vector<ScannedPath> scanned_paths);
-// Whether add_disk() would take a directory that is no disk of the record. It changes nothing.
+// Checks whether add_disk() would take a directory that the set record (the node's list of disks)
+// does not list. It changes nothing.
 runtime::Task<Result<void>> check_new_disk(SetState* set, NewDisk disk, ScannedPath scanned);
-// Implements DiskSet::add(), and returns the key of the disk.
+// Implements DiskSet::add(), and returns the disk's key, the random id in its label.
 runtime::Task<Result<std::string>> add_disk(SetState* set, NewDisk disk);
 // Puts a disk that the set record lists, but that is out of use, back into use.
 runtime::Task<Result<void>> reattach(SetState* set, ScannedPath scanned, Entry entry);
-// An error says why the node runs without the fast directory.
+// Opens the fast directory. An error says why the node runs without it.
 runtime::Task<Result<void>> attach_fast_dir(SetState* set);
 
 }  // namespace hamster::disks

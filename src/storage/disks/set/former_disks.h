@@ -8,18 +8,21 @@
 
 namespace hamster::disks {
 
-// Whether the disk with this label may have metadata that the mirrors of `record` lack. Pure.
+// Whether the disk with this label may have metadata that the mirrors of `record` (its disks with a
+// current Raft log) lack. Pure.
 bool may_have_other_history(const proto::DiskLabel& label, const proto::SetRecord& record);
 
 // Moves the metadata and the cluster secret of a locked disk into `set-aside-N/` on that disk.
 runtime::Task<Result<void>> keep_other_history(ScannedPath scanned);
 
-// As DiskSet::find_former_disks().
+// Searches the configured paths and `paths` for disks that the set record no longer lists, and with
+// `searches_machine` also the machine's mount points. It writes nothing.
 runtime::Task<std::vector<FormerDisk>> find_former_disks(SetState* set, std::set<std::string> paths,
                                                          bool searches_machine);
 // Locks a former disk, and sets its metadata aside. Returns the folder that now holds it.
 runtime::Task<Result<std::string>> set_aside_on(FormerDisk disk);
 
+// Returns a disk that is out of use if it may hold a diverged history, and nullopt otherwise.
 // Nothing can be set aside on a read-only disk, so its metadata is compared where it lies.
 runtime::Task<std::optional<FormerDisk>> find_history_on_failed_disk(SetState* set, Member member);
 

@@ -12,7 +12,8 @@ namespace hamster::disks {
 // file. Nothing else may use the set meanwhile.
 runtime::Task<void> renew_label_files(SetState* set);
 
-// Gives the fast directory the present record, which is later than that of any backup of the disks.
+// Writes the current set record (the node's list of disks) to the label of the fast directory, the
+// optional SSD directory. That record is later than the one in any backup of the disks.
 runtime::Task<Result<void>> label_fast_dir(SetState* set, AttachedDiskPtr fast);
 
 }  // namespace hamster::disks

@@ -1,7 +1,7 @@
-// Keeps the metadata mirrors and the metadata store on the right disks of a node, as
-// mirror_policy.h chooses them. It creates missing mirrors, drops surplus ones, moves the store off
-// a full or leaving disk, and deletes leftover copies. `DiskSet` calls it on the control loop, one
-// call at a time.
+// Keeps the metadata mirrors (the copies of the Raft log and the checkpoints) and the metadata
+// store on the right disks of a node, as mirror_policy.h chooses them. It creates missing mirrors,
+// drops surplus ones, moves the store off a full or leaving disk, and deletes leftover copies.
+// `DiskSet` calls it on the control loop, one call at a time.
 #pragma once
 
 #include "disks/set/mirror_policy.h"
@@ -13,8 +13,10 @@ class MirrorMaintainer {
   public:
     explicit MirrorMaintainer(SetState* set);
 
+    // want_mirrors(), avoid() and checkpoint_bytes() implement the methods of `DiskSet`.
     void want_mirrors(std::uint32_t count) { wanted_ = count; }
     void avoid(Numbers disks) { preferences_.avoided = std::move(disks); }
+    // The number of mirrors that the node should have; at least 1.
     [[nodiscard]] std::uint32_t wanted() const;
     [[nodiscard]] std::uint64_t checkpoint_bytes() const { return checkpoint_bytes_; }
     [[nodiscard]] bool store_must_move() const { return !store_key_to_leave_.empty(); }
@@ -40,9 +42,9 @@ class MirrorMaintainer {
     SetState* set_;
     DiskQuorum* quorum_;
     MirrorPreferences preferences_;
-    std::uint32_t wanted_ = 0;  // 0: as the record says
+    std::uint32_t wanted_ = 0;  // 0: as the set record says
     std::uint64_t checkpoint_bytes_ = 0;
-    std::string store_key_to_leave_;  // the key of a place that the store is to leave
+    std::string store_key_to_leave_;  // identifies the disk that the store is to leave
     runtime::Time next_renewal_;
     runtime::Time store_stays_until_;
 };

@@ -8,12 +8,14 @@
 
 namespace hamster::disks {
 
-// As DiskSet::open_read_only().
+// Returns a new, unlocked drive (I/O handle) for a disk that is out of use, if its label is
+// readable and it refuses writes. Returns null otherwise.
 runtime::Task<std::shared_ptr<runtime::Drive>> find_read_only(SetState* set, Entry entry);
 
-// At a start, before the first record is written: copies each read-only mirror to a writable disk,
-// which takes its role, and takes all read-only disks out of use. `may_accept`: the start goes on
-// even with too few disks. It fails if the only current metadata finds no space.
+// Call it at a start, before the first set record (the node's list of disks) is written. It copies
+// each read-only mirror of the Raft log and the checkpoints to a writable disk, which takes its
+// role, and takes all read-only disks out of use. With `may_accept` the start goes on even with too
+// few disks. It fails if there is no space for the only current metadata.
 runtime::Task<Result<void>> replace_read_only_mirrors(SetState* set, bool may_accept);
 
 }  // namespace hamster::disks

@@ -21,17 +21,17 @@ struct ScannedPath {
     }
 
     std::string path;
-    // with a hang timeout. Null: it cannot be opened or listed
+    // The handle for I/O, with a timeout for hangs. Null if the path cannot be opened or listed.
     std::shared_ptr<runtime::Drive> drive;
-    std::optional<Error> error;  // from opening it, or from reading its label
-    std::vector<std::string> names;
+    std::optional<Error> error;      // from opening it, or from reading its label
+    std::vector<std::string> names;  // the entries of the directory
     std::optional<proto::DiskLabel> label;
     base::NodeId node;  // node and format are read from hamster.format
     std::uint64_t format = 0;
 };
 
 struct SearchResult {
-    std::vector<ScannedPath> scanned_paths;  // the named paths first
+    std::vector<ScannedPath> scanned_paths;  // the configured paths first
     std::optional<proto::SetRecord> record;  // the newest one
     base::NodeId node;
     // The record lists none of the configured paths. The disks may be copies, and the paths in the
@@ -55,21 +55,23 @@ class DiskSearch {
     DiskSearch(runtime::Drives* drives, const SetOptions* options, bool is_quick_search = false)
         : drives_(drives), options_(options), is_quick_search_(is_quick_search) {}
 
-    // `held`: drives that this process has locked. They are not opened again.
+    // Reads the directory and its label. `held` are the disks that this process has locked, which
+    // are not opened again.
     runtime::Task<ScannedPath> scan_path(std::string path, bool create = false,
                                          AttachedDisks held = {});
     runtime::Task<std::vector<ScannedPath>> scan_paths(std::vector<std::string> paths,
                                                        AttachedDisks held = {});
-    // `known`: the record of this process, if it has one.
+    // Performs the whole search. `known` is the record of this process, if it has one.
     runtime::Task<Result<SearchResult>> survey(std::optional<proto::SetRecord> known,
                                                AttachedDisks held = {});
     // Returns the device on which the directory lies, or would be created.
     runtime::Task<Result<runtime::Device>> device_of(std::string path);
-    // The directories whose label remembers a named path, and is no copy such as a backup. The
-    // mounts of the paths in `except` are not touched, because they may hang.
+    // Returns the directories whose label lists a configured path, and is no copy such as a backup.
+    // The mounts of the paths in `except` are not touched, because they may hang.
     runtime::Task<std::set<std::string>> original_disks_on_machine(std::set<std::string> except);
 
   private:
+    // A label that was found on the machine, and whose record lists a configured path.
     struct Hint {
         std::string path;
         proto::SetRecord record;

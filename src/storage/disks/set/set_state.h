@@ -1,7 +1,7 @@
-// The internal state of a `DiskSet`, which the functions of this folder share: the set record with
-// the open disks, the components that mirror the metadata, and the reason why each absent disk is
-// out of use. It also declares the helpers that lock and open a disk. It is private to this module,
-// and used only on the control loop.
+// The internal state of a `DiskSet`, which the functions of this folder share: the set record (the
+// node's list of its disks) with the open disks, the components that mirror the metadata, and the
+// reason why each absent disk is out of use. It also declares the helpers that lock and open a
+// disk. It is private to this module, and used only on the control loop.
 #pragma once
 
 #include "disks/mirror/mirrored_disk.h"
@@ -10,6 +10,7 @@
 
 namespace hamster::disks {
 
+// Why a disk is out of use.
 struct Absence {
     std::string why;
     bool is_missing = false;
@@ -19,10 +20,11 @@ struct Absence {
 struct SetState {
     SetState(runtime::World* world, runtime::Drives* all, SetOptions given);
 
+    // A disk's number is the 3 in n1/d3, and its key is the random id in its label.
     [[nodiscard]] base::DiskId id_of(std::uint32_t number, std::string_view key) const;
-    // Null: it is no disk of this node.
+    // Returns the disk's entry in the set record, or null if it is no disk of this node.
     [[nodiscard]] const Entry* entry_of(base::DiskId id) const;
-    // Null: it is out of use.
+    // Returns the open disk with this key, or null if it is out of use.
     [[nodiscard]] AttachedDiskPtr working(std::string_view key) const;
     [[nodiscard]] std::string new_key() const;
     // Records why the disk was found at none of these paths.
@@ -42,10 +44,11 @@ struct SetState {
     std::vector<UnusedPath> unused;
     // The fast directory (the optional SSD directory for the metadata store), or null.
     AttachedDiskPtr fast;
-    std::string fast_trouble;
+    std::string fast_trouble;  // why the fast directory is not used
 };
 
-// kConflict: another process has it, or a call of this one still hangs there.
+// Locks a disk for this process, through its drive (its handle for I/O). Fails with kConflict if
+// another process has the lock, or if a call of this one still hangs there.
 runtime::Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive);
 // Opens the label of a locked drive. With `fresh`, it first creates a new label with this record.
 runtime::Task<Result<AttachedDiskPtr>> attach_disk(std::shared_ptr<runtime::Drive> drive,

@@ -1,7 +1,8 @@
 // The startup of a `DiskSet`. From the paths on the command line it finds and locks the node's
-// disks, checks that a quorum of them is present, and synchronizes the mirrors of the metadata. For
-// a new node it labels the disks, and a single directory without a label is used as it is. It runs
-// on the control loop, and fails as DiskSet::open() describes.
+// disks, checks that a quorum of them is present, and synchronizes the mirrors, the disks that hold
+// the Raft log and the checkpoints. For a new node it labels the disks, and a single directory
+// without a label is used as it is. It runs on the control loop, and fails as DiskSet::open()
+// describes.
 #pragma once
 
 #include "disks/set/set_state.h"
