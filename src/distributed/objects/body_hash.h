@@ -16,7 +16,7 @@ namespace hamster::objects {
 
 class BodyHash {
   public:
-    // The next bytes. All but the last ones come in whole blocks of kSliceBytes.
+    // Adds the next bytes. All but the last ones must come in whole blocks of kSliceBytes.
     void add(base::Bytes bytes) {
         while (!bytes.empty()) {
             const std::size_t n = std::min<std::size_t>(bytes.size(), shards::kSliceBytes);

@@ -35,12 +35,13 @@ class BodyMemory {
     [[nodiscard]] const std::shared_ptr<MemoryBudget>& served() const { return served_; }
     // For slices from which a reader rebuilds others.
     [[nodiscard]] const std::shared_ptr<MemoryBudget>& rebuild() const { return rebuild_; }
-    // Of bodies(), from 0 to 1.
+    // The share of bodies() that is in use, from 0 to 1.
     [[nodiscard]] double share_used() const {
         return static_cast<double>(bodies_->used()) / static_cast<double>(bodies_->limit());
     }
 
-    // Waits up to a few seconds for room; kUnavailable then.
+    // Grows the lease to `bytes`. It waits up to a few seconds for room, and then fails with
+    // kUnavailable.
     runtime::Task<Result<void>> grow(Lease* lease, std::uint64_t bytes);
     // Like grow() in bodies(), for a caller that will need a second lease of `next` bytes. It waits
     // until both fit, or first leases could fill the budget while all wait for their second.

@@ -42,8 +42,8 @@ inline constexpr std::size_t kLaneWindow = 2;
 // A lane without progress for this long is dropped, if the body waits for it and enough other lanes
 // are idle.
 inline constexpr runtime::Micros kStall = std::chrono::seconds(3);
-// The same if its node reports that the disk hangs, however few lanes are left then. By this time
-// the report is in: the node needs a second to notice, and is probed each second.
+// The limit if the lane's node reports that the disk hangs, however few lanes are left then. By
+// this time the report is in: the node needs a second to notice, and is probed each second.
 inline constexpr runtime::Micros kHang = std::chrono::seconds(2);
 // How often an idle lane sends a keepalive. It is well within IncomingWrites::kIdle.
 inline constexpr runtime::Micros kKeepWriteInterval = std::chrono::seconds(15);
@@ -59,16 +59,18 @@ class BodyWrite final : public TickListener, public std::enable_shared_from_this
         base::Counter* dropped_holders;
     };
 
-    // `expected_bytes` of the body, 0: unknown. `lease` holds one stripe with its parity at least.
+    // `expected_bytes` is the size of the body, or 0 if that is unknown. `lease` must hold at least
+    // one stripe with its parity.
     BodyWrite(const Context* context, LoopState* loop, Target target, std::uint64_t expected_bytes,
               Lease lease);
     // Starts to monitor for stalled lanes. Call it before the first add().
     void start();
 
-    // Waits until there is room for one stripe more. An error once too few lanes are
-    // left: kUnavailable, or kNoSpace when the others have no space.
+    // Waits until there is room for one more stripe. Once too few lanes are left it fails with
+    // kUnavailable, or with kNoSpace if the dropped ones had no space.
     runtime::Task<Result<void>> make_room();
-    // Sends the next stripe: its k data slices, equally long. `is_last`: the body ends with it.
+    // Sends the next stripe, given as its k data slices of equal length. `is_last` says that the
+    // body ends with it.
     void add(std::vector<base::Buffer> data, bool is_last);
     // Marks the end of a body whose last stripe was added without `is_last`.
     void add_end();
@@ -90,9 +92,10 @@ class BodyWrite final : public TickListener, public std::enable_shared_from_this
         bool is_local = false;
         LocalDiskPtr disk;  // these two: of a local lane, until it has ended
         std::unique_ptr<ShardWrite> shard;
-        bool has_left_shard = false;                    // a whole one, on that disk
-        std::shared_ptr<std::atomic<bool>> is_dropped;  // of another: read on the control loop
-        std::vector<Item> queue;                        // a few at most
+        bool has_left_shard = false;  // a complete shard remains on that disk
+        // Only a remote lane has it. It is read on another event loop, the node's control loop.
+        std::shared_ptr<std::atomic<bool>> is_dropped;
+        std::vector<Item> queue;  // a few at most
         std::size_t in_flight = 0;
         std::size_t workers = 0;
         bool is_begun = false;  // its node was sent something
@@ -116,6 +119,7 @@ class BodyWrite final : public TickListener, public std::enable_shared_from_this
     static runtime::Task<void> abandon(std::shared_ptr<BodyWrite> self, std::size_t slot);
     void keep_writes(runtime::Time now);
     static runtime::Task<void> keep_write(std::shared_ptr<BodyWrite> self, std::size_t slot);
+    // Whether to drop the lane because its disk hangs, and a new attempt would find other disks.
     [[nodiscard]] bool leaves_hanging_disk(std::size_t slot, runtime::Time now);
     void give_back_memory();
     [[nodiscard]] std::uint32_t live_lanes() const;
@@ -134,7 +138,8 @@ class BodyWrite final : public TickListener, public std::enable_shared_from_this
     std::uint64_t held_ = 0;  // slices in memory
     bool is_waiting_ = false;
     bool has_failed_ = false;
-    runtime::Time look_again_at_{INT64_MIN / 2};  // for another place than a disk that hangs
+    // When to check again for an alternative to a hanging disk.
+    runtime::Time look_again_at_{INT64_MIN / 2};
     runtime::Signal changed_;
 };
 

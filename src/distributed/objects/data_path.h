@@ -3,6 +3,9 @@
 // stopping them, and forwarding calls; it has no logic of its own. A part depends only on the parts
 // that are declared above it here. Call start() before the first request, and await stop() before
 // destroying it.
+//
+// The control loop is the node's one event loop for Raft and background work; `control` is its
+// clock, disk, network and random source. `metadata` is the Raft group of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -33,16 +36,19 @@ namespace hamster::objects {
 
 class DataPath final : public Service {
   public:
-    // The pointers outlive it. `shards`: of the first disk; null: all are added to disks().
+    // The pointers must outlive it. `shards` is the store of the first disk, or null if all disks
+    // are added to disks().
     DataPath(runtime::World* control, meta::Group* metadata, shards::Store* shards, Options options,
              base::Metrics* metrics);
 
-    // Once, before any request. `repair` must live until stop() has returned. Control loop.
+    // Call it once, before any request, on the control loop. `repair` must live until stop() has
+    // returned.
     void start(Repair* repair);
-    // Before a graceful stop(): waits, while still serving, until no other node needs this one.
+    // Call it before a graceful stop(). It waits, while still serving, until no other node needs
+    // this one. Returns false if one still does after `limit`.
     runtime::Task<bool> drain(runtime::Micros limit) { return graceful_stop_.run(limit); }
-    // After the last request. Ends all that runs in node().background(), and the reconciler.
-    // Control loop.
+    // Call it after the last request, on the control loop. It ends all that runs in
+    // node().background(), and the reconciler.
     runtime::Task<void> stop();
 
     runtime::Task<Result<StoredBody>> store(
@@ -69,8 +75,9 @@ class DataPath final : public Service {
     [[nodiscard]] double memory_used() const override { return memory_.share_used(); }
     [[nodiscard]] bool refuses_bodies() const override { return health_.refuses_bodies(); }
 
-    // Refreshes the cached layout. After success, new bodies use the current layout or a later one;
-    // otherwise they may use a slightly older one. It needs a leader.
+    // Refreshes the cached layout, the map of shard positions to disks. After success, new bodies
+    // use the current layout or a later one; otherwise they may use a slightly older one. It needs
+    // a Raft leader.
     runtime::Task<Result<void>> renew_layout();
 
     // For the reconciler and the node.

@@ -20,8 +20,8 @@
 
 namespace hamster::objects {
 
-// For each slot, the disks to read its shard from, in order; empty if the shard is known to be
-// missing.
+// For each slot (shard position), the disks to read its shard from, in order. The list is empty if
+// the shard is known to be missing.
 using Holders = std::vector<std::vector<base::DiskId>>;
 
 // What the metadata says about a blob that is read: how it is cut, and where its shards lie.
@@ -29,16 +29,17 @@ struct BlobMap {
     base::BlobId id;  // the id of its shards; a part may name it by another
     Shape shape;
     proto::Blob row;
-    Holders holders;  // empty: there are no other disks
+    Holders holders;  // empty if the store has only one disk
 };
 
-// `founder`: as in meta::places_of().
+// `places` has the disks of the blob's partition (placement group). `founder` is the cluster's
+// first member, which has the oldest blobs; see Options::founder in local_node.h.
 Holders holders_by_slot(const proto::Blob& row, const meta::PartitionDisks& places,
                         const base::NodeId& founder);
 
 // Bytes [offset, offset + length) of one blob.
 struct Extent {
-    base::BlobId named;  // as the part calls it
+    base::BlobId named;  // the id by which the part names the blob
     std::uint64_t offset = 0;
     std::uint64_t length = 0;
     std::uint64_t blob_size = 0;
@@ -62,12 +63,12 @@ struct SlicePart {
     bool operator==(const SlicePart&) const = default;
 };
 
-// The non-empty extents of `range` in the concatenation of `parts`. kInvalid when the range does
-// not lie inside it, kCorrupt when a part of it names no blob.
+// Returns the non-empty extents of `range` in the concatenation of `parts`. Fails with kInvalid if
+// the range does not lie inside it, and with kCorrupt if a part in the range names no blob.
 Result<std::vector<Extent>> map_range(const std::vector<proto::Part>& parts, ByteRange range);
 
-// The data slices that a read needs, none more, in order. With k = 1 it is that of slot 0, of which
-// all other slots have a copy.
+// Returns exactly the data slices that a read needs, in order. With k = 1 that is the slice of slot
+// 0, of which all other slots have a copy.
 std::vector<SlicePart> parts_of(const StripeRead& read);
 
 // Walks the stripes of the extents in order.

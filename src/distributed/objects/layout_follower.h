@@ -2,6 +2,8 @@
 // written. It has the disks of the new layout fetch the shards, or else stores the body again, so
 // that the caller can retry the commit. The old shards are abandoned only when the new ones are
 // durable. Any event loop may call it; the pointers must outlive it.
+//
+// The layout is the map of slots (shard positions) to disks.
 #pragma once
 
 #include "objects/layout_table.h"
@@ -19,7 +21,7 @@ class LayoutFollower {
                    WritePath* writer, ReadPath* reader)
         : node_(node), layout_(layout), client_(client), writer_(writer), reader_(reader) {}
 
-    // As in Service.
+    // Implements Service::follow_layout().
     runtime::Task<Result<StoredBody>> follow_layout(StoredBody body);
 
   private:

@@ -2,6 +2,9 @@
 // The write path uses it to choose where new blobs go. It may be slightly stale. That is safe: a
 // commit names the layout version that its shards were written under, and is refused if the
 // partition has changed since (docs/adr/0015).
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, and
+// a slot is one shard position in it.
 #pragma once
 
 #include <cstdint>
@@ -33,15 +36,16 @@ struct MemberDisks {
 // Immutable once it has been read; any thread.
 class LayoutTable {
   public:
-    // `partitions`: the disks of each, or one entry that holds for all of them.
+    // `partitions` has the disks of each partition, or one entry that holds for all of them.
     LayoutTable(std::uint64_t version, erasure::Profile profile,
                 std::vector<std::vector<base::DiskId>> partitions, MemberDisks members = {});
-    // Reads the table from a view, yielding to other tasks periodically.
+    // Reads the table from a view (a read snapshot of the metadata), yielding to other tasks
+    // periodically.
     static runtime::Task<Result<std::shared_ptr<const LayoutTable>>> read(runtime::World* world,
                                                                           meta::View view);
 
     [[nodiscard]] std::uint64_t version() const { return version_; }
-    // The erasure profile of new blobs that are not small.
+    // The k+m of the erasure code for new blobs that are not small.
     [[nodiscard]] erasure::Profile profile() const { return profile_; }
     // Slot i of the partition is on the disk at i.
     [[nodiscard]] const std::vector<base::DiskId>& disks_of(std::uint16_t partition) const {
@@ -56,11 +60,12 @@ class LayoutTable {
     [[nodiscard]] bool has_several_disks() const { return members_.has_several; }
     // Whether a node has several disks, and the slots lie on several hosts.
     [[nodiscard]] bool has_hosts_of_disks() const { return has_hosts_of_disks_; }
-    // 0 for a disk of no member.
+    // Returns the number of the disk's host, or 0 if the disk belongs to no member.
     [[nodiscard]] std::uint32_t host_of(const base::DiskId& disk) const;
-    // The cluster's format level. It only rises, so a stale value is safe.
+    // The cluster's format level, which says what all nodes can read. It only rises, so a stale
+    // value is safe.
     [[nodiscard]] std::uint32_t level() const { return level_; }
-    // leaving() as a view has it.
+    // Reads the disks of leaving() from a view.
     static Result<std::vector<base::DiskId>> leaving_of(const meta::View& view);
 
   private:
@@ -114,11 +119,11 @@ class LayoutSource {
     runtime::Task<Result<std::shared_ptr<const LayoutTable>>> current();
     // The table as the metadata has it now. It is not put into the cache.
     runtime::Task<Result<std::shared_ptr<const LayoutTable>>> read();
-    // The same, and it is put into the cache.
+    // Like read(), but it also puts the table into the cache.
     runtime::Task<Result<std::shared_ptr<const LayoutTable>>> refresh();
-    // Without waiting; null before the first current().
+    // Returns the cached table without waiting; null before the first current().
     [[nodiscard]] std::shared_ptr<const LayoutTable> cached() const { return cache_.table(); }
-    // The cached table is known to be old.
+    // Marks the cached table as stale.
     void age() { cache_.age(); }
 
   private:

@@ -2,6 +2,9 @@
 // taken out while requests run. So a user of a disk holds its shared pointer, and must release it
 // soon after is_out() becomes true, because the store cannot be closed before that. It is
 // thread-safe, except where a comment requires the control loop.
+//
+// A disk is a directory that the node stores in, and a drive is the hardware below it. The control
+// loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <atomic>
@@ -25,14 +28,14 @@ class LocalDisk {
               std::string called);
 
     const base::DiskId id;
-    const std::string name;       // for people: "d3"
+    const std::string name;       // for messages, such as "d3"
     runtime::World* const world;  // the control loop, with the files and the threads of this disk
     shards::Store* const shards;
     // This disk's share of BodyMemory::served(), the memory for slices that other nodes read.
     const std::shared_ptr<MemoryBudget> served;
 
-    // Whether it was taken out of use, or its I/O was cut off. Its errors then say nothing about a
-    // shard.
+    // Whether the disk was taken out of use, or its I/O was cut off because its drive hangs. Its
+    // errors then say nothing about a shard.
     [[nodiscard]] bool is_out() const;
     // Whether I/O is pending and none has completed for a second.
     [[nodiscard]] bool hangs() const;
@@ -44,7 +47,7 @@ class LocalDisk {
 };
 using LocalDiskPtr = std::shared_ptr<LocalDisk>;
 
-// kUnavailable: the answer for a disk that is not in use, or that this node does not have.
+// Returns the kUnavailable error for a disk that is not in use, or that this node does not have.
 Error out_of_use(const base::DiskId& disk);
 
 class LocalDisks {
@@ -56,23 +59,24 @@ class LocalDisks {
     // loop only.
     LocalDiskPtr add(base::DiskId disk, runtime::World* world, shards::Store* shards,
                      runtime::Drive* drive = nullptr, std::string name = "d1");
-    // From now on the disk is down, as a node can be. Does nothing if it is out. Control loop.
+    // From now on the disk counts as down. Does nothing if it is already out of use. Control loop
+    // only.
     void take_out(const base::DiskId& disk);
     // Call after take_out(). Waits until nobody, including the caller, holds the disk's pointer;
     // then its store can be stopped. A drive that hangs must be cut off first. Control loop only.
     runtime::Task<void> wait_until_unused(base::DiskId disk, runtime::Clock* clock);
-    // The node has other disks than its first one, even if none of them is in use.
+    // Records that the node has other disks than its first one, even if none of them is in use.
     void note_several() { has_several_ = true; }
 
-    // Null: it is not in use. Zero is the first disk.
+    // Returns null if the disk is not in use. The id zero means the first disk.
     [[nodiscard]] LocalDiskPtr find(const base::DiskId& disk) const;
-    // Those in use, in id order.
+    // Returns the disks in use, in id order.
     [[nodiscard]] std::vector<LocalDiskPtr> all() const;
-    // Whether one of them refuses shards for lack of space.
+    // Whether a disk in use refuses shards for lack of space.
     [[nodiscard]] bool has_full() const;
     // Whether it is the first disk, or has been in use since the start.
     [[nodiscard]] bool knows(const base::DiskId& disk) const;
-    // Once true, it stays so.
+    // Whether the node has other disks than its first one. Once true, it stays so.
     [[nodiscard]] bool has_several() const { return has_several_; }
     [[nodiscard]] const base::DiskId& first() const { return first_; }
 
@@ -84,7 +88,7 @@ class LocalDisks {
   private:
     struct Entry {
         LocalDiskPtr disk;  // null: out of use
-        // Its LocalDisk objects that are alive.
+        // The number of its `LocalDisk` objects that still exist.
         std::shared_ptr<std::atomic<int>> alive = std::make_shared<std::atomic<int>>(0);
     };
 

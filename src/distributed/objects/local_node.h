@@ -2,6 +2,9 @@
 // its transport to other nodes, and whether it is stopping. It also tells whether any node or disk
 // of the cluster is believed to be up. It depends on none of those parts. `Options` is the data
 // path's configuration. Any event loop may use it, except where a comment says otherwise.
+//
+// The control loop is the node's one event loop for Raft and background work. A disk is a directory
+// that a node stores in, and a blob is the stored bytes of one object or part.
 #pragma once
 
 #include <chrono>
@@ -29,29 +32,32 @@ struct Options {
     // All bodies in flight on this node together, bytes. Requests wait a moment for room, then
     // fail with kUnavailable; read-ahead shrinks first.
     std::uint64_t body_memory_bytes = 256ULL << 20;
-    // A blob that another node reads is protected for this long after its last keep message
-    // (pins.h).
+    // A blob that another node reads is safe from garbage collection for this long after that node
+    // last reported reading it (pins.h).
     std::uint64_t reader_lease_ms = kReaderLeaseMs;
     // The keys for encrypted bodies. They outlive the data path. Null if nothing is encrypted.
     const keys::KeyRing* keys = nullptr;
     // This node's id. Zero means that there are no other nodes, and all shards are here.
     base::NodeId self{};
-    // The first member, which has the blobs from before the layout that name no holder. Zero: this
-    // node.
+    // The cluster's first member. It has the blobs that were stored before there was a layout (the
+    // map of shards to disks), and whose rows name no disk. Zero means this node.
     base::NodeId founder{};
     // The transport to other nodes. It outlives the data path. If null, their shards are
     // kUnavailable.
     Remote* remote = nullptr;
-    // Whether requests of clients wait in a queue on this node. Any thread. Empty: never.
+    // Tells whether client requests wait in a queue on this node. Any thread may call it. If it is
+    // empty, the node is never overloaded.
     std::function<bool()> is_overloaded{};
-    // See limit::Limiter::delays(). Any thread. If empty, repair does not yield to clients of any
-    // node.
+    // Counts how many steps of client requests were delayed; see limit::Limiter::delays().
+    // `disturbs` says that repair is running. Any thread may call it. If it is empty, repair does
+    // not yield to clients of any node.
     std::function<limit::LatencyCounts(bool disturbs)> delays{};
 };
 
 class LocalNode {
   public:
-    // The pointers outlive it. `store`: of the first disk; null: all disks are added later.
+    // The pointers must outlive it. `store` is the shard store of the first disk, or null if all
+    // disks are added later.
     LocalNode(runtime::World* control_loop, meta::Group* group, shards::Store* store, Options given)
         : control(control_loop),
           metadata(group),
@@ -61,14 +67,17 @@ class LocalNode {
         if (store != nullptr) disks.add(disks.first(), control, store);
     }
 
+    // The control loop's clock, disk, network and random source.
     runtime::World* const control;
+    // The Raft group of the metadata.
     meta::Group* const metadata;
     const Options options;
     LocalDisks disks;
     DiskOwners owners;
 
     [[nodiscard]] runtime::Time now() const { return control->clock.now(); }
-    // A node has no id where there are no others.
+    // Whether `node` is this node. That is always so if either id is zero, because a node without
+    // other nodes has no id.
     [[nodiscard]] bool is_self(const base::NodeId& node) const {
         return options.self.is_zero() || node.is_zero() || node == options.self;
     }
@@ -76,7 +85,7 @@ class LocalNode {
     [[nodiscard]] bool is_up(const base::NodeId& node) const {
         return is_self(node) || (options.remote != nullptr && options.remote->is_up(node));
     }
-    // Whether other nodes may read what lies here.
+    // Whether the cluster has other nodes, which may read this node's shards.
     [[nodiscard]] bool is_shared() const {
         return options.remote != nullptr && options.remote->has_others();
     }
@@ -86,7 +95,7 @@ class LocalNode {
     }
     // Whether it is a disk of this node, in use or not.
     [[nodiscard]] bool is_local(const base::DiskId& disk) const { return is_self(node_of(disk)); }
-    // Whether its node is likely to answer now, and uses it.
+    // Whether the disk's node is likely to answer now, and has the disk in use.
     [[nodiscard]] bool is_disk_up(const base::DiskId& disk) const {
         const base::NodeId node = node_of(disk);
         if (is_self(node)) return disks.find(disk) != nullptr;

@@ -2,6 +2,9 @@
 // those of other nodes: read them, look them up, have them repaired, and delete those of an aborted
 // upload. It never deletes a shard of a blob that the metadata knows. Any event loop may call it,
 // except where a comment says otherwise.
+//
+// A blob is the stored bytes of one object or part. The control loop is the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <vector>
@@ -16,27 +19,28 @@ class LocalShards {
   public:
     explicit LocalShards(const LocalNode* node) : node_(node) {}
 
-    // Once, before the first request.
+    // Call it once, before the first request.
     void attach(Repair* repair) { repair_ = repair; }
     [[nodiscard]] Repair& repair() const {
         HAMSTER_ASSERT(repair_ != nullptr);
         return *repair_;
     }
 
-    // As Store::read(). kUnavailable if the disk is out of use, or goes out of use meanwhile.
+    // Reads one verified slice with shards::Store::read(). Fails with kUnavailable if the disk is
+    // out of use, or goes out of use meanwhile.
     runtime::Task<Result<base::Buffer>> read(base::DiskId disk, shards::ShardId shard,
                                              std::uint32_t stripe, shards::ReadAhead ahead = {});
-    // What the disk has of each. All are kUnknown if it is out of use, or is one of several and
-    // hangs. Control loop.
+    // Returns the state of each shard on the disk. All are kUnknown if the disk is out of use, or
+    // is one of several and hangs. Control loop only.
     runtime::Task<std::vector<ShardState>> look_up(base::DiskId disk,
                                                    std::vector<shards::ShardId> shards);
-    // Repair::note_suspect(), unless the disk is out of use.
+    // Reports a damaged or missing shard to repair, unless the disk is out of use.
     void note_suspect(const base::DiskId& disk, const shards::ShardId& shard);
-    // Repair::pull(), from any loop.
+    // Copies or rebuilds the shard of this slot on the disk now, with Repair::pull().
     runtime::Task<Result<void>> restore(base::DiskId disk, BlobPlace blob, base::Slot slot);
     // Deletes a shard of an aborted upload. Fails with kConflict if the blob was committed.
     runtime::Task<Result<void>> remove_uncommitted(base::DiskId disk, shards::ShardId shard);
-    // The same; an error is only logged.
+    // Like remove_uncommitted(), but an error is only logged.
     runtime::Task<void> discard(base::DiskId disk, shards::ShardId shard);
 
   private:

@@ -8,6 +8,8 @@
 //
 // All event loops of a node share the tables. Each has a mutex, which is never held across a
 // suspension.
+//
+// A blob is the stored bytes of one object or part.
 #pragma once
 
 #include <compare>
@@ -59,6 +61,7 @@ class PinTable {
     std::unordered_map<base::BlobId, std::uint32_t> readers_;  // never iterated
 };
 
+// A blob that is read here, and another node that has a shard of it, its "holder".
 struct RemoteBlob {
     base::NodeId holder;
     base::BlobId blob;
@@ -81,7 +84,7 @@ class RemotePinTable {
             if (--found->second == 0) readers_.erase(found);
         }
     }
-    // The first holder after `after` (nullopt: of all) of anything that is being read.
+    // Returns the next node after `after` that holds a pinned blob; with nullopt, the first one.
     [[nodiscard]] std::optional<base::NodeId> next_holder(std::optional<base::NodeId> after) const;
     // Up to `limit` blobs of a holder in id order, starting after `after` (nullopt: the first).
     [[nodiscard]] std::vector<base::BlobId> blobs_of(base::NodeId holder,
@@ -100,9 +103,10 @@ class RemotePinTable {
 class ReadLeaseTable {
   public:
     static constexpr int kStepsOfLease = 12;
-    // About 6 MB. Further blobs go into a Bloom filter of 1 MiB for their generation. It has no
-    // false negatives, and at 100,000 blobs a second one false positive in fifteen. Each generation
-    // has different false positives, so those blobs only wait a little longer.
+    // The most blobs that are remembered exactly, in about 6 MB. Further blobs go into a Bloom
+    // filter of 1 MiB for their generation. It has no false negatives, and at 100,000 blobs a
+    // second one false positive in fifteen. Each generation has different false positives, so those
+    // blobs only wait a little longer.
     static constexpr std::size_t kMaxBlobs = 128 * 1024;
 
     // With `after_start` every blob counts as pinned for the first lease, because the keep messages
@@ -115,6 +119,7 @@ class ReadLeaseTable {
   private:
     struct Generation {
         runtime::Time ends_at;
+        // Every blob counts as pinned; see `after_start`.
         bool all = false;
         std::unordered_set<base::BlobId> blobs{};  // never iterated
         std::vector<std::uint64_t> filter{};       // empty until it is needed

@@ -2,6 +2,10 @@
 // layout maps that to disks. Ids are random, so the writer draws ids until it finds one whose disks
 // are all up and not being drained, or else takes the best (docs/adr/0015, 0080). The functions are
 // pure; `TargetChooser` supplies the ids and the health of the disks.
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, a
+// slot is one shard position in it, and the layout is the map of slots to disks. A profile is the
+// k+m of the erasure code. A "place" is a partition with enough usable disks for a blob.
 #pragma once
 
 #include <cstdint>
@@ -20,11 +24,12 @@ inline constexpr int kDraws = 64;
 // The size of a body that is not small and has announced no length.
 inline constexpr std::uint64_t kUnknownSize = 0;
 
+// Where and how a new blob is written.
 struct Target {
     base::BlobId blob;
     erasure::Profile profile;
     std::uint64_t layout_version = 0;
-    std::vector<base::DiskId> disks;  // slot i
+    std::vector<base::DiskId> disks;  // the disk of each slot
     std::uint64_t missing = 0;        // bit i: its disk is down, the slot is left out
     bool keeps_hash = false;          // the format level allows storing the body's hash
     // The layout's profile, if the format level allows marking a blob as narrower than that.
@@ -38,6 +43,7 @@ struct Target {
 };
 
 using IsUp = std::function<bool(base::DiskId)>;
+// Supplies random blob ids, and the health of the disks.
 struct Chooser {
     std::function<base::BlobId()> draw;
     IsUp is_up;
@@ -48,9 +54,9 @@ struct Chooser {
 // if possible. Returns nullopt if too few disks are up even for copies.
 std::optional<Target> choose(const LayoutTable& table, std::uint64_t size, const Chooser& chooser);
 
-// A place on disks that are all up, with the layout's parity: so the blob survives as many failures
-// as any other. If the layout's profile finds none and `may_narrow`, one with fewer data shards is
-// tried, down to copies. Nullopt: the draws found none.
+// Chooses a target whose disks are all up, with the layout's parity, so that the blob survives as
+// many failures as any other. If there is none for the layout's profile and `may_narrow`, it tries
+// fewer data shards, down to copies. Returns nullopt if no drawn id gives one.
 std::optional<Target> choose_whole(const LayoutTable& table, std::uint64_t size, bool may_narrow,
                                    const Chooser& chooser);
 

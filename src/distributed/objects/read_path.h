@@ -3,6 +3,10 @@
 // needed. The first stripe is in memory before open() returns. Others are read ahead, but only
 // after a read had to wait. The blobs are pinned (pins.h) while a reader may still need their
 // shards, so that no node garbage-collects them. Any event loop may call it.
+//
+// A blob is the stored bytes of one object or part, a slot is the position of one of its shards,
+// and a `View` is a read snapshot of the metadata. `clients` is always the client's SSE-C key, or
+// null.
 #pragma once
 
 #include <memory>
@@ -24,21 +28,22 @@ class ReadPath {
     ReadPath(StripeFetch::Context context, KeepSender* keep_sender, LoopStates* loops,
              base::Metrics* metrics);
 
-    // As in Service.
+    // Implements Service::open().
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open(meta::View view,
                                                             std::vector<proto::Part> parts,
                                                             ByteRange range,
                                                             const crypto::Key256* clients);
-    // The same for all of one blob, as it is stored: still encrypted and compressed. Slots that its
-    // row says are missing are not asked for, so a caller can leave a shard out by setting its bit.
+    // Opens all of one blob as it is stored: still encrypted and compressed. Slots that its
+    // metadata row marks as missing are not requested, so a caller can leave a shard out by setting
+    // its bit.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_blob(meta::View view,
                                                                  meta::BlobEntry blob);
-    // As open_blob(), but it gives the plain bytes.
+    // Like open_blob(), but the reader returns decrypted and decompressed bytes.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_plain(meta::View view,
                                                                   meta::BlobEntry blob);
     // Opens the stored bytes of one or more extents whose blobs have been looked up. `only` is
-    // given for an encrypted read of one extent. If that is a single piece, it is decrypted at
-    // once, and `only` then expects no more bytes.
+    // given for an encrypted read of one extent. If that is a single encrypted piece
+    // (sealed_body.h), it is decrypted at once, and `only` then expects no more bytes.
     runtime::Task<Result<std::unique_ptr<BodyReader>>> open_extents(std::vector<Extent> extents,
                                                                     Decryption* only = nullptr);
 
@@ -47,13 +52,16 @@ class ReadPath {
 
   private:
     using Opened = Result<std::unique_ptr<BodyReader>>;
+    // Opens extents of which some are compressed ("packed").
     runtime::Task<Opened> open_packed(const meta::View* view, std::vector<Extent> extents,
                                       std::uint64_t length, const crypto::Key256* clients);
-    // Decrypts what is encrypted, and unpacks nothing.
+    // Decrypts what is encrypted, and decompresses nothing.
     runtime::Task<Opened> open_decrypted(const meta::View* view, std::vector<Extent> extents,
                                          const crypto::Key256* clients);
+    // Opens extents of which some are encrypted ("sealed").
     runtime::Task<Opened> open_sealed(const meta::View* view, std::vector<Extent> extents,
                                       std::uint64_t length, const crypto::Key256* clients);
+    // open_short() reads a single stripe, and open_long() several.
     runtime::Task<Opened> open_short(StripeRead read, Decryption* only);
     runtime::Task<Opened> open_long(StripeRead first, StripeCursor rest);
 

@@ -8,7 +8,8 @@
 
 namespace hamster::objects {
 
-// What is known of the shards of one blob. Each slot counts once.
+// Counts the shards of one blob (the stored bytes of an object or part) by their state. Each slot
+// (shard position) counts once, even if several disks have it.
 struct ShardTally {
     std::uint32_t intact = 0;       // on a disk that is up, and without known damage
     std::uint32_t recoverable = 0;  // damaged, or on a disk that does not answer

@@ -2,6 +2,9 @@
 // reconciler implements it; that module lies above this one, so it cannot be included here. The
 // data path itself never restores a shard and never deletes one that the metadata names. Call it on
 // the control loop, except where a comment says otherwise.
+//
+// The control loop is the node's one event loop for Raft and background work. A blob is the stored
+// bytes of one object or part, and a slot is the position of one of its shards.
 #pragma once
 
 #include <string>
@@ -17,14 +20,14 @@ namespace hamster::objects {
 class Repair {
   public:
     virtual ~Repair() = default;
-    // Makes a disk of this node have the shard now, because a client waits for it: copied from a
-    // place of the same slot, or rebuilt from any k others.
+    // Restores the shard on a disk of this node now, because a client waits for it. It is copied
+    // from another disk that has the same slot, or rebuilt from any k others.
     virtual runtime::Task<Result<void>> pull(base::DiskId disk, BlobPlace blob,
                                              base::Slot slot) = 0;
-    // Answer RemoteMethod::kPull and kRemove.
+    // These serve RemoteMethod::kPull and kRemove.
     virtual runtime::Task<Result<std::string>> serve_pull(std::string payload) = 0;
     virtual runtime::Task<Result<std::string>> serve_remove(std::string payload) = 0;
-    // A shard of this node was found damaged, or missing where it was looked for. Any loop.
+    // Reports that a shard of this node was found damaged or missing. Any loop may call it.
     virtual void note_suspect(const base::DiskId& disk, const shards::ShardId& shard) = 0;
     // Adjusts `found`, the state according to the shard index, for the damage that is known.
     [[nodiscard]] virtual ShardState shard_state_of(const base::DiskId& disk,

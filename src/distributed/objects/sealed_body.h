@@ -25,7 +25,7 @@ class EncryptingSource final : public BodySource {
                      std::optional<std::uint64_t> size_hint, runtime::BlockingPool* pool,
                      Lease lease);
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
-    // Of the plaintext, so far.
+    // The number of plaintext bytes so far.
     [[nodiscard]] std::uint64_t size() const { return size_; }
     // The tag that authenticates the body's length. Valid after the end has been read.
     [[nodiscard]] std::string length_tag() const;
@@ -35,7 +35,7 @@ class EncryptingSource final : public BodySource {
     base::MutableBytes room_for(base::MutableBytes out);
     // Encrypts what has been read, as far as it fits. Returns the unused rest of `out`.
     base::MutableBytes seal_into(base::MutableBytes out);
-    // The next bytes of the source; none at its end.
+    // Takes the next bytes of the source, which are empty at its end.
     void take(base::Bytes plain);
     bool can_read_ahead(base::MutableBytes out);
     // seal_into() on the pool; meanwhile the source is read into second_.
@@ -46,15 +46,16 @@ class EncryptingSource final : public BodySource {
     Lease lease_;
     std::optional<crypto::BodyCipher> cipher_;  // until the end
     crypto::Gcm::Tag length_tag_{};
-    const std::size_t read_bytes_;      // of the source at a time
+    const std::size_t read_bytes_;      // how much is read from the source at a time
     base::Buffer buffer_;               // made when it is needed
-    base::Buffer second_;               // the same
+    base::Buffer second_;               // likewise
     std::optional<std::size_t> ahead_;  // bytes that have been read into second_
     base::Bytes plain_;                 // read, and not encrypted yet
     std::size_t in_piece_ = 0;          // bytes of the piece that has no tag yet
     crypto::Gcm::Tag tag_{};
     std::size_t tag_left_ = 0;  // bytes at its end that are still to be given out
     bool is_ended_ = false;
+    // The number of the current piece.
     std::uint64_t number_ = 0;
     std::uint64_t size_ = 0;
 };
@@ -64,12 +65,12 @@ struct Decryption {
     std::optional<crypto::Key256> key;  // nullopt: it is not encrypted
     std::uint64_t number = 0;           // of the next piece
     std::uint64_t stored = 0;           // bytes to come, tags included
-    std::uint64_t skip = 0;             // of the plaintext in front
+    std::uint64_t skip = 0;             // plaintext bytes to drop before the `take` wanted ones
     std::uint64_t take = 0;
     std::optional<crypto::BodyCipher> cipher = {};  // of the key; made when it is needed
 };
-// Widens the extent of an encrypted blob to whole pieces. Fails with kCorrupt if the blob's length
-// has changed; for a single short piece, decrypting it detects that instead.
+// Widens the extent (a byte range) of an encrypted blob to whole pieces. Fails with kCorrupt if the
+// blob's length has changed; for a single short piece, decrypting it detects that instead.
 Result<Decryption> open_extent(Extent* extent, const proto::Blob& blob, const crypto::Key256& key);
 
 // Whether `stored` is a single piece and all that `opening` still expects, as for every small body.
@@ -77,7 +78,7 @@ bool is_last_piece(const Decryption& opening, const base::Buffer& stored);
 // Decrypts such a piece in place.
 Result<base::Buffer> open_last_piece(Decryption* opening, base::Buffer piece);
 
-// Decrypted in one job of the pool: enough to pay for the two changes of thread.
+// So many pieces are decrypted in one job of the pool, which pays for the two thread switches.
 inline constexpr std::size_t kPiecesOnPool = 8;
 
 // Decrypts on `pool`; without one, on the loop.

@@ -5,6 +5,9 @@
 // blob, whose shards are on the disks that the layout names (docs/adr/0015). It is durable when
 // store() returns, and becomes visible only when a metadata command names it. Every byte that a
 // reader returns has been verified.
+//
+// The layout maps slots to disks. A slot is one shard position in a partition, which is a placement
+// group of blobs. A `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <cstdint>
@@ -31,12 +34,12 @@ class BodySource {
     virtual runtime::Task<Result<std::size_t>> read(base::MutableBytes out) = 0;
 };
 
-// A body that is durable on its holders but referenced by nothing yet. Commit it with a command
-// that names it, or let it go: an uncommitted blob is collected as an orphan.
+// A body that is durable on its disks, but that nothing refers to yet. Commit a command that names
+// it, or drop it: the orphan scan deletes the shards that the metadata does not name.
 struct StoredBody {
     std::uint64_t size = 0;              // of the plain bytes
     std::optional<proto::NewBlob> blob;  // nullopt when size is 0
-    std::vector<base::DiskId> nodes;     // slot i lies on this disk, unless its missing bit is set
+    std::vector<base::DiskId> nodes;  // despite the name, the disk of each slot that is not missing
 };
 
 // The output of a download. next() returns verified bytes, and an empty buffer at the end. It fails
@@ -66,9 +69,9 @@ class Service {
         const keys::SealingKey* sealing_key = nullptr,
         proto::Compression::Mode mode = proto::Compression::OFF) = 0;
     // Call it after a commit was refused because the layout had changed. It has the new disks of
-    // the slots fetch their shards, or stores the body again if it is too wide for the layout.
-    // Returns what to commit instead, which may be another blob. After kUnavailable, discard the
-    // body.
+    // the slots fetch their shards, or stores the body again if it has more shards than the layout
+    // has slots. Returns what to commit instead, which may be another blob. After kUnavailable,
+    // discard the body.
     virtual runtime::Task<Result<StoredBody>> follow_layout(StoredBody body) = 0;
     // Gives up a stored body at once instead of waiting for the orphan scan. Only for a body whose
     // command was definitely refused; never after kUnknownOutcome.
@@ -81,10 +84,11 @@ class Service {
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open(
         meta::View view, std::vector<proto::Part> parts, ByteRange range,
         const crypto::Key256* clients = nullptr) = 0;
-    // All of one blob as it is stored: an encrypted or compressed one stays so.
+    // Opens all of one blob as it is stored, without decrypting or decompressing it.
     virtual runtime::Task<Result<std::unique_ptr<BodyReader>>> open_stored(
         meta::View view, meta::BlobEntry blob) = 0;
-    // The part of body_memory_bytes that bodies in flight take, from 0 to 1. Any loop.
+    // The share of Options::body_memory_bytes that bodies in flight take, from 0 to 1. Any event
+    // loop may call it.
     [[nodiscard]] virtual double memory_used() const = 0;
     // True while bodies must be refused for lack of space: too few nodes have any.
     [[nodiscard]] virtual bool refuses_bodies() const = 0;

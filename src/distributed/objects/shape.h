@@ -2,6 +2,9 @@
 // shards (erasure/stripe.h). This file also has the rules for which k and m a body of a given size
 // gets, and for how many shards a write needs. A `Shape` that shape_of() returns has been
 // validated. The functions are pure.
+//
+// A blob is the stored bytes of one object or part, and a profile is the k+m of the erasure code. A
+// stripe is the part of a blob that is encoded at one time; it gives one slice to each shard.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +16,8 @@
 
 namespace hamster::objects {
 
-// The largest k for stores in which every node has one disk.
+// The largest k for stores in which every node has one disk. Only wider profiles use fewer shards
+// for medium-sized bodies; see sized_profile().
 inline constexpr std::uint32_t kWidestPlainK = 4;
 
 struct Shape {
@@ -29,14 +33,14 @@ struct Shape {
     [[nodiscard]] std::uint64_t body_length(std::uint32_t stripe) const {
         return erasure::body_length(size, geometry, stripe);
     }
-    // Of each slice of a stripe, which must exist.
+    // The length in bytes of each slice of a stripe, which must exist.
     [[nodiscard]] std::uint32_t slice_length(std::uint32_t stripe) const {
         return erasure::slice_length(size, geometry, stripe);
     }
     [[nodiscard]] std::uint64_t shard_bytes() const { return erasure::shard_bytes(size, geometry); }
 };
 
-// kCorrupt: a shape that no blob has.
+// Both fail with kCorrupt if the fields describe a shape that no blob can have.
 Result<Shape> shape_of(const proto::Blob& blob);
 Result<Shape> shape_of(const proto::BlobPlace& place);
 

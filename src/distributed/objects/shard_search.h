@@ -4,6 +4,9 @@
 //
 // At most one request to each disk is in flight. Searches that begin meanwhile are batched into the
 // next.
+//
+// A blob is the stored bytes of one object or part, a slot is the position of one of its shards,
+// and the layout is the map of slots to disks.
 #pragma once
 
 #include <cstdint>
@@ -28,14 +31,14 @@ class ShardSearch {
   public:
     struct Found {
         std::vector<BlobPlace::Shard> shards;  // that may be there, whole or not
-        std::optional<Error> unknown;          // kUnavailable: why there may be more
-        std::uint64_t mark = 0;                // a hash of all responses, to detect a change
+        std::optional<Error> unknown;  // set if a disk did not respond, so that there may be more
+        std::uint64_t mark = 0;        // a hash of all responses, to detect a change
     };
 
     // The pointers outlive it.
     ShardSearch(const LocalNode* node, ShardClient* client) : node_(node), client_(client) {}
 
-    // `width`: the slots of the blob. Any loop.
+    // `width` is the number of the blob's slots. Any event loop may call it.
     runtime::Task<Found> find(base::BlobId blob, std::uint32_t width);
 
   private:
@@ -45,7 +48,7 @@ class ShardSearch {
 
     const LocalNode* node_;
     ShardClient* client_;
-    std::shared_ptr<Inquiry> next_;  // not sent yet. Control loop
+    std::shared_ptr<Inquiry> next_;  // the batch that is not sent yet; control loop only
     runtime::Semaphore turn_{1};
 };
 

@@ -2,6 +2,9 @@
 // from others. The shard is durable when add() of its last slice returns. A `ShardWrite` that is
 // destroyed before that leaves nothing behind. A shard that consists of one small slice is written
 // together with others, and shares their fsync.
+//
+// A shard is the piece or copy of a blob (the stored bytes of one object or part) that one disk
+// stores. A slice is a shard's piece of one stripe.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +23,8 @@ inline constexpr std::uint64_t kSmallBlobBytes = 128 * 1024;
 
 class ShardWrite {
   public:
-    // `expected_bytes` of the whole shard, 0: unknown. `store` outlives this.
+    // `expected_bytes` is the size of the whole shard, or 0 if that is unknown. `store` must
+    // outlive this object.
     ShardWrite(shards::Store* store, shards::ShardId id, std::uint64_t expected_bytes)
         : store_(store), id_(id), expected_bytes_(expected_bytes) {}
 
@@ -28,10 +32,10 @@ class ShardWrite {
     // durable, and `slice` may be empty unless it is the first. Returns the store's errors, after
     // which it must not be called again.
     runtime::Task<Result<void>> add(base::Buffer slice, bool is_last);
-    // Durable as a whole.
+    // Whether the whole shard is durable.
     [[nodiscard]] bool is_finished() const { return is_finished_; }
     [[nodiscard]] const shards::ShardId& id() const { return id_; }
-    // Gives up what is not finished. Nothing may be under way.
+    // Discards an unfinished shard. No call of add() may be running.
     void abandon() { writer_.reset(); }
 
   private:

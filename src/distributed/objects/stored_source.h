@@ -12,10 +12,10 @@ namespace hamster::objects {
 
 class StoredSource final : public BodySource {
   public:
-    // `size`: of the body, bytes. The reader outlives this.
+    // `size` is the body's length in bytes. The reader must outlive this object.
     StoredSource(BodyReader* reader, std::uint64_t size) : reader_(reader), left_(size) {}
 
-    // kCorrupt when the body ends before `size`.
+    // Fails with kCorrupt if the body ends before `size`.
     runtime::Task<Result<std::size_t>> read(base::MutableBytes out) override;
 
   private:

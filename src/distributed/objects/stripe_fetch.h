@@ -6,6 +6,9 @@
 //
 // Every slice is verified, with its address, on its disk and again after the network. So the result
 // is the right bytes or an error. Use it only on the event loop that created it.
+//
+// A stripe is the part of a body that is erasure-coded at one time. It has one slice in each slot
+// (shard position).
 #pragma once
 
 #include <cstdint>
@@ -61,6 +64,8 @@ class StripeFetch final : public TickListener, public std::enable_shared_from_th
     void on_tick(runtime::Time now) override;
 
   private:
+    // The state of one slot's slice. kSlow means requested more than kHedgeAfter ago, and kHere
+    // received.
     enum class State : std::uint8_t { kUntried, kAsked, kSlow, kHere, kFailed };
     struct Part {
         State state = State::kUntried;
@@ -69,6 +74,8 @@ class StripeFetch final : public TickListener, public std::enable_shared_from_th
         runtime::Time asked_at{};
     };
 
+    // holders_of() returns the disks that the metadata names for the slot. places_of() adds those
+    // that the search has found, and sorts them best first.
     [[nodiscard]] std::span<const base::DiskId> holders_of(std::uint32_t slot) const;
     [[nodiscard]] std::vector<base::DiskId> places_of(std::uint32_t slot) const;
     [[nodiscard]] ReadRank rank_of(std::uint32_t slot) const;
@@ -82,6 +89,7 @@ class StripeFetch final : public TickListener, public std::enable_shared_from_th
     [[nodiscard]] bool needs_others() const;
     [[nodiscard]] std::optional<std::uint32_t> next_untried() const;
     void ask_others();
+    // Searches once. Returns whether it has found another disk for a slot that has failed.
     runtime::Task<bool> search_all_disks();
     void ask(std::uint32_t slot);
     static runtime::Task<void> fetch(std::shared_ptr<StripeFetch> self, std::uint32_t slot);
@@ -100,7 +108,7 @@ class StripeFetch final : public TickListener, public std::enable_shared_from_th
     std::vector<Part> parts_;            // by slot
     Lease scratch_;                      // for slices that are not wanted themselves
     std::unique_ptr<TickSubscription> watch_;
-    ShardSearch::Found elsewhere_;  // than the layout says
+    ShardSearch::Found elsewhere_;  // shards found on other disks than the metadata names
     bool has_searched_ = false;
     bool is_over_ = false;
     runtime::Signal changed_;

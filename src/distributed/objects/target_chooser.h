@@ -2,6 +2,9 @@
 // to the cached layout and to what `PeerHealth` knows about the disks, so that an upload that
 // cannot succeed is refused before its body is read. Any event loop may call it; the pointers must
 // outlive it.
+//
+// A blob is the stored bytes of one object or part, and the layout is the map of shard positions to
+// disks.
 #pragma once
 
 #include <array>
@@ -23,8 +26,8 @@ class TargetChooser {
   public:
     TargetChooser(const LocalNode* node, LayoutSource* layout, const PeerHealth* health);
 
-    // `size` of the body, or kUnknownSize. kNoSpace: too many disks are full; kUnavailable: too
-    // few disks are up.
+    // `size` is that of the body, or kUnknownSize. Fails with kNoSpace if too many disks are full,
+    // and with kUnavailable if too few are up.
     runtime::Task<Result<Target>> choose_target(std::uint64_t size,
                                                 Width width = Width::kMayNarrow);
 

@@ -3,6 +3,9 @@
 // is erasure-coded stripe by stripe: while the disks write one stripe, the next is read from the
 // client. store() succeeds only when a quorum of the shards is durable (write_quorum() in shape.h).
 // Any event loop may call it.
+//
+// A slot is one shard position, a stripe is the part of a body that is encoded at one time, and a
+// slice is a shard's piece of one stripe.
 #pragma once
 
 #include <cstdint>
@@ -24,16 +27,18 @@ class WritePath {
     WritePath(BodyWrite::Context context, LayoutSource* layout, BodyMemory* memory,
               LoopStates* loops, base::Metrics* metrics);
 
-    // As in Service.
+    // Implements Service::store(). `width` says whether the body may get fewer data shards than
+    // usual.
     runtime::Task<Result<StoredBody>> store(
         BodySource* source, std::optional<std::uint64_t> size_hint,
         const keys::SealingKey* sealing_key, Width width = Width::kMayNarrow,
         proto::Compression::Mode mode = proto::Compression::OFF);
     runtime::Task<void> discard(StoredBody body);
-    // Whether a body of this size is likely to get its whole width now, all on healthy disks.
+    // Whether a body of this size is likely to get all of its k+m shards now, all on healthy disks.
     [[nodiscard]] bool has_whole_place(std::uint64_t size) const;
 
   private:
+    // These three compress ("pack") the body, encrypt ("seal") it, or do neither.
     runtime::Task<Result<StoredBody>> store_packed(BodySource* source,
                                                    std::optional<std::uint64_t> size_hint,
                                                    const keys::SealingKey* sealing_key, Width width,
@@ -56,10 +61,11 @@ class WritePath {
                                                    std::uint64_t expected, Width width);
     runtime::Task<Result<StoredBody>> stream(BodySource* source, erasure::StripeBuilder* stripe,
                                              BodyWrite* write, std::uint64_t expected);
-    // What is recorded of a body that was written completely.
+    // What is recorded of a body that was written completely. Here "sealed" does not mean
+    // encrypted.
     struct Sealed {
         std::uint64_t size = 0;
-        std::uint64_t missing = 0;  // slots, bit by bit
+        std::uint64_t missing = 0;  // a bit for each slot that was not written
         std::uint64_t hash = 0;
         std::uint64_t at_ms = 0;  // cluster time
     };

@@ -33,7 +33,7 @@ class CompressingSource final : public BodySource, public FixedLength {
 
     BodySource* source_;
     runtime::BlockingPool* pool_;
-    std::optional<std::uint64_t> fixed_;  // the length of a source that has no other
+    std::optional<std::uint64_t> fixed_;  // the source's length, if it guarantees one
     Compressor packer_;
     base::Buffer plain_;  // made when it is needed
     base::Buffer packed_;

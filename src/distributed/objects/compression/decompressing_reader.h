@@ -20,7 +20,7 @@ namespace hamster::objects {
 // The state of decompressing one extent.
 struct Decompression {
     std::optional<Decompressor> frames;  // nullopt: it is not compressed
-    std::uint64_t left = 0;              // plain bytes
+    std::uint64_t left = 0;              // uncompressed bytes that are still to be returned
     base::BlobId blob;
 };
 Result<Decompression> decompression_of(const Extent& plain);

@@ -2,6 +2,8 @@
 // KiB, each compressed with zstd on its own if that pays. A table of offsets and hashes follows
 // them, so that a range can be read without decompressing the rest. `Compressor` compresses and
 // `Decompressor` decompresses. They do no I/O; any thread may use one, but only one at a time.
+//
+// In names, "packed" means compressed, and "plain" uncompressed.
 #pragma once
 
 #include <algorithm>
@@ -38,8 +40,9 @@ class Compressor {
     [[nodiscard]] bool has_packed() const { return stored_size_ < plain_size_; }
     [[nodiscard]] base::Bytes table() const { return base::as_bytes(table_); }
     [[nodiscard]] std::uint64_t plain_size() const { return plain_size_; }
-    // As BodyHash gives it.
+    // The hash of the uncompressed bytes, as `BodyHash` (body_hash.h) computes it.
     [[nodiscard]] std::uint64_t plain_hash() const { return std::max<std::uint64_t>(1, hash_); }
+    // The bytes to store: the frames, and the table if there is one.
     [[nodiscard]] std::uint64_t framed_size() const {
         return stored_size_ + (has_packed() ? table_.size() : 0);
     }
@@ -56,7 +59,8 @@ class Compressor {
 // is verified, and anything else is kCorrupt. Do not use it after an error.
 class Decompressor {
   public:
-    // `framed_size`: frames and table. `wanted` is not empty, and lies within `plain_size`.
+    // `framed_size` is the stored size of the frames and the table. `wanted` must not be empty, and
+    // must lie within `plain_size`.
     static Result<Decompressor> of(std::uint64_t framed_size, std::uint64_t plain_size,
                                    ByteRange wanted);
 

@@ -15,6 +15,8 @@ namespace hamster::objects {
 
 class AvoidedDisks {
   public:
+    // How long a disk is avoided after a request to it timed out ("stuck"), it was full, it had an
+    // I/O error ("failing"), or it was unreachable ("gone").
     static constexpr runtime::Micros kStuck = std::chrono::seconds(5);
     static constexpr runtime::Micros kFull = std::chrono::seconds(10);
     static constexpr runtime::Micros kFailing = std::chrono::seconds(10);
@@ -52,6 +54,7 @@ class AvoidedDisks {
         const auto found = stops_until_.find(node);
         return found != stops_until_.end() && now < found->second;
     }
+    // Whether the disk is avoided, for any of the reasons.
     [[nodiscard]] bool has(const base::DiskId& disk, runtime::Time now) const {
         const Avoided it = find(disk);
         return it.hangs || now < std::max(it.until, it.stuck_until);
@@ -63,7 +66,7 @@ class AvoidedDisks {
     [[nodiscard]] bool is_full(const base::DiskId& disk, runtime::Time now) const {
         return now < find(disk).full_until;
     }
-    // It has failed to store something.
+    // Whether the disk has recently failed to store a shard with an I/O error.
     [[nodiscard]] bool is_failing(const base::DiskId& disk, runtime::Time now) const {
         return now < find(disk).failing_until;
     }

@@ -19,13 +19,14 @@ class DiskOwners {
     // The pointers outlive it.
     DiskOwners(meta::Group* metadata, runtime::Clock* clock) : metadata_(metadata), clock_(clock) {}
 
-    // Correct for every disk in a view that was taken on this node. For others it is
-    // node_of_first().
+    // Returns the disk's node. It is correct for every disk in a view (a read snapshot of the
+    // metadata) that was taken on this node. Any other disk is taken for the first disk of a node,
+    // which has that node's id (base::node_of_first()).
     [[nodiscard]] base::NodeId node_of(const base::DiskId& disk) const;
     // Whether the node has other disks than its first one.
     [[nodiscard]] bool has_several(const base::NodeId& node) const;
 
-    // What the node has just said.
+    // Records the disks that the node has just reported as in use.
     void note_in_use(const base::NodeId& node, std::vector<base::DiskId> disks);
     // True until the node has said otherwise.
     [[nodiscard]] bool is_in_use(const base::NodeId& node, const base::DiskId& disk) const;
@@ -39,12 +40,13 @@ class DiskOwners {
   private:
     struct Owner {
         base::NodeId node;
-        std::optional<runtime::Time> guessed_at{};  // no row listed the disk then
+        // Set if `node` is a guess, because no row listed the disk.
+        std::optional<runtime::Time> guessed_at{};
     };
     struct Member {
         bool has_several = false;
-        std::optional<runtime::Time> heard_at;
-        std::vector<base::DiskId> in_use;  // in id order
+        std::optional<runtime::Time> heard_at;  // when it last reported `in_use`
+        std::vector<base::DiskId> in_use;       // in id order
     };
     [[nodiscard]] base::NodeId read_owner(const base::DiskId& disk) const;
 

@@ -1,7 +1,8 @@
 // Lets a node shut down gracefully, without failing the requests that run on other nodes. It tells
 // each of them repeatedly that it is stopping. They send it no new body if they have an
 // alternative, and respond whether a running request still needs it. Only they know that: a slow
-// upload may not have sent its first slice yet. Use it only on the control loop.
+// upload may not have sent its first slice yet. Use it only on the control loop, the node's one
+// event loop for Raft and background work.
 #pragma once
 
 #include <map>
@@ -23,8 +24,10 @@ class GracefulStop {
 
   private:
     struct Other {
+        // The other node's response: not received yet, none, it needs this node, or it does not.
         enum class Word { kAwaited, kNone, kNeedsIt, kLetsGo };
-        Word word = Word::kAwaited;  // kNone: out of reach, or of an older release
+        Word word = Word::kAwaited;  // kNone: unreachable, or of an older release
+        // Whether a request to it is in flight.
         bool is_asked = false;
     };
 

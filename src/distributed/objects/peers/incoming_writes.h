@@ -1,7 +1,8 @@
 // Tracks the unfinished shards that other nodes are writing to this node, for `ShardServer`. Slices
-// are written in stripe order, even when they arrive out of order. A write whose sender goes silent
-// is aborted after a timeout, so a sender that dies leaves nothing behind. Use it only on the
-// control loop.
+// (a shard's pieces, one for each stripe) are written in stripe order, even when they arrive out of
+// order. A write whose sender goes silent is aborted after a timeout, so a sender that dies leaves
+// nothing behind. Use it only on the control loop, the node's one event loop for Raft and
+// background work.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +23,7 @@ namespace hamster::objects {
 
 class IncomingWrites {
   public:
-    // Writes under way at once, 1 KiB each when they are idle.
+    // The most writes that may be open at once. An idle one takes 1 KiB.
     static constexpr std::size_t kMaxWrites = 4096;
     // The bytes that one disk is writing at once; further slices wait.
     static constexpr std::size_t kRoom = 32UL << 20;
@@ -30,10 +31,10 @@ class IncomingWrites {
     static constexpr std::uint32_t kMaxAhead = 4;
     // A write is aborted after this long without a slice or a keepalive.
     static constexpr runtime::Micros kIdle = std::chrono::seconds(60);
-    // The same while later slices wait for one that does not come.
+    // The timeout while later slices wait for one that has not arrived.
     static constexpr runtime::Micros kGap = std::chrono::seconds(10);
 
-    // Both outlive this.
+    // Both pointers must outlive this object.
     IncomingWrites(runtime::World* control, const LocalDisks* disks)
         : control_(control), disks_(disks) {}
 
@@ -59,8 +60,8 @@ class IncomingWrites {
             : disk(std::move(own)), shard(disk->shards, id, expected_bytes) {}
         LocalDiskPtr disk;
         ShardWrite shard;
-        std::uint32_t next = 0;  // stripe
-        std::uint32_t waiting = 0;
+        std::uint32_t next = 0;     // the stripe that is expected next
+        std::uint32_t waiting = 0;  // slices that wait for their turn
         bool is_busy = false;
         bool is_over = false;  // finished, failed or given up: not in the table any more
         runtime::Time touched{};
@@ -75,6 +76,7 @@ class IncomingWrites {
     runtime::World* control_;
     const LocalDisks* disks_;
     std::map<Key, WritePtr> writes_;
+    // Enforces kRoom for each disk.
     std::map<base::DiskId, runtime::Semaphore> rooms_;
 };
 

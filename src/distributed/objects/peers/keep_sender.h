@@ -2,6 +2,8 @@
 // them a "keep" message with the blobs that are open here. The receiver does not garbage-collect
 // such a blob for Options::reader_lease_ms afterwards (`ReadLeaseTable` in pins.h), so a long
 // download survives the deletion of its object.
+//
+// A blob is the stored bytes of one object or part.
 #pragma once
 
 #include <memory>
@@ -18,13 +20,16 @@ class KeepSender {
 
     // The blobs are included in keep messages for as long as the result lives. Any loop.
     std::unique_ptr<const RemotePins> pin(std::vector<RemoteBlob> blobs);
-    // Until the node stops. Control loop.
+    // Sends the keep messages until the node stops. Call it on the control loop, the node's one
+    // event loop for Raft and background work.
     runtime::Task<void> run();
 
   private:
+    // Sends one node its keep messages. Returns false if that fails, or this node is stopping.
     runtime::Task<bool> keep_at(base::NodeId holder);
 
     const LocalNode* node_;
+    // The blobs that are open here and have shards on other nodes.
     const std::shared_ptr<RemotePinTable> away_ = std::make_shared<RemotePinTable>();
 };
 

@@ -21,6 +21,7 @@ class KnownDisks {
     // Every node is probed each second, so older reports count as stale.
     static constexpr runtime::Micros kFresh = std::chrono::seconds(5);
 
+    // Records a report about the disk.
     void hear(const base::DiskId& disk, const disks::Vitals& vitals, runtime::Time now) {
         const std::lock_guard lock(mutex_);
         Heard& heard = disks_[disk];
@@ -45,6 +46,7 @@ class KnownDisks {
         const auto found = disks_.find(disk);
         return found == disks_.end() ? disks::Vitals{} : found->second.vitals;
     }
+    // Returns the reports about all disks except `one` that are not stale.
     [[nodiscard]] std::vector<disks::Vitals> fresh_but(const base::DiskId& one,
                                                        runtime::Time now) const {
         const std::lock_guard lock(mutex_);
@@ -56,6 +58,7 @@ class KnownDisks {
     }
 
   private:
+    // The last report about a disk, and when it arrived.
     struct Heard {
         disks::Vitals vitals;
         runtime::Time at;
@@ -63,7 +66,7 @@ class KnownDisks {
 
     mutable std::mutex mutex_;
     std::map<base::DiskId, Heard> disks_;
-    std::atomic<int> degraded_{0};  // how many of them
+    std::atomic<int> degraded_{0};  // the number of degraded disks
 };
 
 }  // namespace hamster::objects

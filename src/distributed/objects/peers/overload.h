@@ -20,11 +20,13 @@ class Overload {
 
     explicit Overload(LocalNode* node) : node_(node) {}
 
-    // Watches Options::is_overloaded and tells the others, until the node stops. Control loop.
+    // Polls Options::is_overloaded and tells the other nodes, until this node stops. Call it on the
+    // control loop, the node's one event loop for Raft and background work.
     runtime::Task<void> run();
-    // The node has just said, or shown, that it is overloaded.
+    // Records that the node has just reported, or shown, that it is overloaded.
     void note(const base::NodeId& node);
 
+    // Whether this node, the given node, or any node is overloaded.
     [[nodiscard]] bool is_here() const { return is_at(node_->options.self); }
     [[nodiscard]] bool is_at(const base::NodeId& node) const;
     [[nodiscard]] bool is_anywhere() const;
@@ -34,8 +36,9 @@ class Overload {
 
     LocalNode* node_;
     mutable std::mutex mutex_;
-    std::map<base::NodeId, runtime::Time> until_;  // under the mutex; members only
-    std::set<base::NodeId> being_told_;            // control loop
+    // When each member's report expires. Guarded by the mutex.
+    std::map<base::NodeId, runtime::Time> until_;
+    std::set<base::NodeId> being_told_;  // a report to them is in flight; control loop only
 };
 
 }  // namespace hamster::objects

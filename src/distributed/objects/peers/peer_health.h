@@ -2,6 +2,9 @@
 // are dying. It learns this from failed writes and from probing every member each second. All of it
 // is only a hint that steers writes and reads: a wrong one costs a retry or a refused request,
 // never data. Any event loop may use it, except where a comment says otherwise.
+//
+// A disk is a directory that a node stores in. The control loop is the node's one event loop for
+// Raft and background work.
 #pragma once
 
 #include <atomic>
@@ -19,7 +22,7 @@
 
 namespace hamster::objects {
 
-// The preference for reading a slice from a disk, best first.
+// The preference for reading a slice from a disk, best first: it is local, up, dying or down.
 enum class ReadRank : std::uint8_t { kHere, kUp, kDegraded, kDown };
 
 class PeerHealth {
@@ -34,9 +37,9 @@ class PeerHealth {
     // failed.
     [[nodiscard]] bool is_worth_a_try(const base::DiskId& disk) const;
     [[nodiscard]] bool has_space(const base::DiskId& disk) const;
-    // Whether it has space and works.
+    // Whether the disk has space and works.
     [[nodiscard]] bool has_good_disk(const base::DiskId& disk) const;
-    // Whether it finishes no write.
+    // Whether the disk has stopped completing writes.
     [[nodiscard]] bool hangs(const base::DiskId& disk) const;
 
     // Whether the disk is dying. It is then written and read only where no other disk will do.
@@ -44,25 +47,27 @@ class PeerHealth {
     [[nodiscard]] bool has_degraded() const { return disks_.has_degraded(); }
     [[nodiscard]] ReadRank read_rank(const base::DiskId& disk) const;
 
-    // Whether a new body would find a place on disks that take shards.
+    // Whether enough disks accept shards to store a new body.
     [[nodiscard]] bool has_good_place() const;
-    // Whether full disks leave no place for a body, even if all nodes were up.
+    // Whether too many disks are full to store a body, even if all nodes were up.
     [[nodiscard]] bool lacks_space(const LayoutTable& table) const;
-    // As Service::refuses_bodies().
+    // Whether new bodies must be refused for lack of space; implements Service::refuses_bodies().
     [[nodiscard]] bool refuses_bodies() const;
 
     // This node's response to a probe.
     [[nodiscard]] ProbeReply intake() const;
-    // Why this node takes no new shards, now or a moment ago; empty: some disk does.
+    // Returns why this node takes no new shards, now or a moment ago. It is empty if one of its
+    // disks takes them.
     [[nodiscard]] std::string refusal() const;
-    // The same of one of its disks.
+    // Returns why this local disk takes no new shards, or an empty string if it does.
     [[nodiscard]] std::string refusal(const base::DiskId& disk) const;
 
     // The recent health figures of all other disks, here and on other nodes.
     [[nodiscard]] std::vector<disks::Vitals> other_disks(const base::DiskId& disk) const;
     void note_own_disk(const base::DiskId& disk, const disks::Vitals& vitals);
 
-    // Orderly stops (graceful_stop.h): of this node, and what another one has said in its probe.
+    // These record and query graceful shutdowns (graceful_stop.h): that of this node, and those
+    // that other nodes have announced in their probes.
     void note_own_stop() { is_stopping_ = true; }
     void note_stop(const base::NodeId& node, bool stops) {
         avoided_.set_stops(node, stops, node_->now());
@@ -72,10 +77,11 @@ class PeerHealth {
     }
     [[nodiscard]] const std::shared_ptr<NeededNodes>& needed() const { return needed_; }
 
-    // A disk, a local one too, failed to take a shard.
+    // Records that a local or remote disk has failed to take a shard.
     void note_failure(const base::DiskId& disk, Code code);
-    // Sends a probe to each member that has none under way, and does not wait for the answers.
-    // False: there are no others, or no layout yet. Control loop.
+    // Sends a probe to each member that has none in flight, and does not wait for the responses.
+    // Returns false if there are no other members, or no layout (map of shards to disks) yet.
+    // Control loop only.
     runtime::Task<bool> probe_all();
 
   private:
@@ -89,7 +95,7 @@ class PeerHealth {
     KnownDisks disks_;
     std::atomic<bool> is_stopping_{false};
     std::shared_ptr<NeededNodes> needed_ = std::make_shared<NeededNodes>();
-    std::set<base::NodeId> probed_;  // now; control loop
+    std::set<base::NodeId> probed_;  // a probe to them is in flight; control loop only
 };
 
 }  // namespace hamster::objects

@@ -19,22 +19,29 @@ namespace hamster::objects {
 
 // These numbers are part of the wire format, and are never reused.
 enum class RemoteMethod : std::uint16_t {
-    kReadSlice = 1,  // bulk: an answer is as long as a slice
+    kReadSlice = 1,  // reads one slice, a shard's piece of one stripe
+    // Pins blobs (stored bodies) that the sender reads, or probes the receiver's health.
     kKeep = 2,
-    kPutSlice = 3,  // bulk, as well
+    kPutSlice = 3,  // writes one slice
+    // Discards a shard of an aborted upload.
     kAbandon = 4,
-    kPull = 5,  // answered when the shard is there: may take as long as copying it
+    // Has the receiver copy or rebuild a shard. It responds only when the shard is there.
+    kPull = 5,
+    // Deletes the shards of garbage blobs.
     kRemove = 6,
+    // A keepalive for a shard that is still being written.
     kKeepWriting = 7,
+    // Asks for the state of shards (shard_state.h).
     kLookUp = 8,
 };
 
 class Remote {
   public:
     virtual ~Remote() = default;
-    // False: no other node belongs to the cluster, so nobody else reads what lies here. Any loop.
+    // Whether other nodes belong to the cluster, and so may read this node's shards. Any loop.
     [[nodiscard]] virtual bool has_others() const { return true; }
-    // The other members, as far as this node knows. Control loop.
+    // The other members, as far as this node knows. Call it on the control loop, the node's one
+    // event loop for Raft and background work.
     [[nodiscard]] virtual std::vector<base::NodeId> others() const = 0;
     // Whether the node responded at the last contact. Only a hint, for callers that have a choice.
     // Any loop.

@@ -2,6 +2,9 @@
 // shards, and have a disk fetch one. `ShardServer` is the other side. A slice that is read is
 // verified before it is returned. Flow-control windows bound the bytes in flight for each node and
 // for each of its disks. Any event loop may call it, except where a comment says otherwise.
+//
+// A slice is a shard's piece of one stripe. The control loop is the node's one event loop for Raft
+// and background work.
 #pragma once
 
 #include <atomic>
@@ -31,6 +34,7 @@ inline constexpr std::size_t kDiskWindowBytes = kWindowBytes / 4;
 // A request counts as at least this many bytes, which also limits the number of requests.
 inline constexpr std::size_t kLeastRequest = 16UL << 10;
 
+// A flag that the caller sets to withdraw a request which still waits for its window.
 using Cancelled = std::shared_ptr<const std::atomic<bool>>;
 
 class ShardClient {
@@ -40,15 +44,15 @@ class ShardClient {
 
     // How a request names the disk: zero for the first one of its node.
     [[nodiscard]] base::DiskId as_sent(const base::DiskId& disk) const;
-    // For messages: "node ID", or "disk ID of node ID" if that has several.
+    // Names the disk for messages: "node ID", or "disk ID of node ID" if its node has several.
     [[nodiscard]] std::string describe(const base::DiskId& disk) const;
 
     // Writes a slice to a remote disk. `request` comes from encode_write(). `cancelled` is checked
     // once the window has room.
     runtime::Task<Result<void>> write_remote(base::DiskId disk, base::SplitMessage request,
                                              Cancelled cancelled);
-    // A whole slice of `length` bytes. kNotFound: the node says that it has none; kUnavailable;
-    // kCorrupt, kIo.
+    // Reads a whole slice of `length` bytes. Fails with kNotFound if the node says that it has
+    // none, and otherwise with kUnavailable, kCorrupt or kIo.
     runtime::Task<Result<base::Buffer>> read_remote(base::DiskId disk, SliceAddress address,
                                                     std::uint32_t length);
     // Gives up a shard that nothing refers to. Best effort.
@@ -57,12 +61,12 @@ class ShardClient {
     runtime::Task<void> keep_writing_at(base::DiskId disk, shards::ShardId shard);
     // Has the disk, which may be local, fetch or rebuild a shard. Returns whether it now has it.
     runtime::Task<bool> pull_to(base::DiskId disk, PullRequest order);
-    // What the disk, which may be a local one, has of each. Control loop.
+    // Returns the state of each shard on the disk, which may be local. Control loop only.
     runtime::Task<std::vector<ShardState>> look_up_at(base::DiskId disk,
                                                       std::vector<shards::ShardId> shards);
 
   private:
-    // `weight`: bytes sent or asked for. `cancelled` may be null.
+    // `weight` is the number of bytes sent or requested. `cancelled` may be null.
     runtime::Task<Result<base::SplitMessage>> ask(base::DiskId disk, RemoteMethod what,
                                                   base::SplitMessage request, std::size_t weight,
                                                   Cancelled cancelled);

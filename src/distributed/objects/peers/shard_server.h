@@ -2,6 +2,9 @@
 // writes, look-ups, pins and deletions. The transport has authenticated the sender before. The last
 // slice of a shard is acknowledged only when the whole shard is durable here. Requests may arrive
 // on any event loop; the pointers must outlive this object.
+//
+// A blob is the stored bytes of one object or part, and a slice is a shard's piece of one stripe.
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <string>
@@ -27,7 +30,7 @@ class ShardServer {
     // the request: kInvalid, kTooLarge, kConflict, kUnsupported. Otherwise kUnavailable.
     runtime::Task<Result<std::string>> serve(base::NodeId from, RemoteMethod what,
                                              std::string payload);
-    // The same for kReadSlice and kPutSlice, without copies: the far end of
+    // Like serve() for kReadSlice and kPutSlice, but without copies. It is the receiving end of
     // Remote::call_directly().
     runtime::Task<Result<base::SplitMessage>> serve_slice(base::NodeId from, RemoteMethod what,
                                                           base::SplitMessage request);
@@ -56,7 +59,7 @@ class ShardServer {
     runtime::Task<Result<std::string>> serve_look_up(std::string payload);
     runtime::Task<Result<std::string>> serve_pull(std::string payload);
     runtime::Task<Result<std::string>> serve_remove(std::string payload);
-    // Control loop.
+    // These two run on the control loop. keep_here() returns false if there is no such write.
     runtime::Task<bool> keep_here(base::NodeId from, shards::ShardId shard);
     runtime::Task<Result<void>> abandon_here(base::NodeId from, base::DiskId disk,
                                              shards::ShardId shard);
@@ -66,6 +69,7 @@ class ShardServer {
     PeerHealth* health_;
     Overload* overload_;
     BodyMemory* memory_;
+    // The blobs that other nodes have reported reading.
     ReadLeaseTable kept_;
     IncomingWrites incoming_;  // control loop
     base::Counter& served_slices_;
