@@ -1,6 +1,6 @@
-// Tests whether a timestamp is at least a given age, as the grace periods of garbage and orphans
-// require. All times are cluster time, in milliseconds. A timestamp in the future is never old, so
-// the unsigned subtraction cannot wrap around.
+// Tests whether a timestamp is at least a given age, as the grace periods before shards are deleted
+// require. All times are cluster time (the clock of the metadata's commands), in milliseconds. A
+// timestamp in the future is never old, so the unsigned subtraction cannot wrap around.
 #pragma once
 
 #include <cstdint>

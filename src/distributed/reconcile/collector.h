@@ -2,6 +2,9 @@
 // collector deletes its shards on all nodes, and then its row in the metadata. It never deletes a
 // blob that is being read, or before a grace period has passed. Every node runs it as a job on the
 // control loop. The top of collector.cc explains why this is safe.
+//
+// A blob is the stored bytes of one object or part, and a partition is a placement group of blobs.
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -30,6 +33,8 @@ class Collector {
     runtime::Task<Result<std::string>> serve_remove(std::string payload);
 
   private:
+    // A garbage blob that is due for deletion. `homes` are the nodes that may have its shards, in
+    // the order in which they are responsible for it.
     struct Due {
         base::BlobId blob;
         std::uint64_t bytes = 0;
@@ -37,7 +42,9 @@ class Collector {
     };
     using Blobs = std::set<base::BlobId>;
     jobs::Step step(jobs::Job* job);
+    // Proposes an empty command now and then, so that cluster time advances and grace periods end.
     runtime::Task<void> advance_cluster_time();
+    // Whether garbage is piling up or a disk is full, so that the pauses are kept short.
     [[nodiscard]] bool hurries() const;
     [[nodiscard]] std::uint64_t rest_after(const TimeSlice& page, bool has_found) const;
     // Scans all garbage of the cluster.
@@ -47,6 +54,7 @@ class Collector {
                                          std::optional<base::BlobId>* after, std::vector<Due>* due);
     // Collects the garbage past its grace period in this node's partitions, oldest first.
     runtime::Task<Result<void>> collect_old();
+    // The position of collect_old().
     struct Place {
         std::uint16_t partition = 0;
         std::optional<meta::View::GarbageEntry> after;
@@ -54,13 +62,16 @@ class Collector {
     // Adds what is due from one page at `place`, and advances that.
     runtime::Task<Result<void>> add_old(meta::View view, const TimeSlice* time_slice, Place* place,
                                         std::vector<Due>* due);
+    // Whether a disk of this node may have shards of the partition.
     [[nodiscard]] Result<bool> is_in(const meta::View& view, std::uint16_t partition) const;
     runtime::Task<Result<void>> drop_some(std::vector<Due>* due, bool is_last);
     // Adds the entries that are due and for which this node is responsible.
     Result<void> add_due(const meta::View& view,
                          const std::vector<meta::View::GarbageEntry>& entries,
                          std::vector<Due>* due);
+    // Whether this node is the first of `homes` that is up.
     [[nodiscard]] bool is_collector(const std::vector<base::NodeId>& homes) const;
+    // Whether nobody is reading the blob.
     [[nodiscard]] bool is_free(const base::BlobId& blob) const;
     [[nodiscard]] std::uint64_t garbage_grace_ms() const;
     runtime::Task<Result<void>> drop(std::vector<Due> due);
@@ -79,8 +90,8 @@ class Collector {
 
     const ReconcileContext* context_;
     Pass pass_{context_};
-    std::uint64_t round_ms_ = 0;  // cluster time in the last round
-    runtime::Time told_time_at_{0};
+    std::uint64_t round_ms_ = 0;     // cluster time in the last round
+    runtime::Time told_time_at_{0};  // when advance_cluster_time() last proposed
     runtime::Time walk_at_{INT64_MIN / 2};
     bool is_behind_ = false;  // garbage is piling up, judging by the last page
     // Garbage that stays, as far as this walk has seen.

@@ -2,6 +2,9 @@
 // data path and the options, with helpers for pausing and for checking which nodes and disks are
 // up. `DiskContext` extends it for a job that works on one disk. All pointers outlive the jobs. Use
 // it on the control loop, except where a comment allows any loop.
+//
+// The control loop is the node's one event loop for Raft and background work. A blob is the stored
+// bytes of one object or part, and a `View` is a read snapshot of the metadata.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +27,9 @@ constexpr std::uint64_t kPageGapMs = 5;  // a pause between pages of rows, in fa
 constexpr std::chrono::milliseconds kPageGap{kPageGapMs};
 
 struct ReconcileContext {
+    // The control loop's clock, disk, network and random source.
     runtime::World* control;
+    // The Raft group of the metadata.
     meta::Group* metadata;
     objects::LocalNode* node;
     objects::DataPath* data_path;
@@ -49,7 +54,7 @@ struct ReconcileContext {
     [[nodiscard]] bool is_stopping() const;
     [[nodiscard]] bool has_several_disks() const { return node->disks.has_several(); }
     [[nodiscard]] bool has_full_disk() const;
-    // Clients are being served. Any loop.
+    // Whether clients are being served. Any loop.
     [[nodiscard]] bool is_busy() const { return data_path->memory().bodies()->used() > 0; }
     [[nodiscard]] const objects::Overload& overload() const { return data_path->overload(); }
     // Whether this node is overloaded, or one that has a shard of the blob.
@@ -61,7 +66,8 @@ struct ReconcileContext {
     };
     [[nodiscard]] DiskCount count_disks() const;
     [[nodiscard]] bool is_disk_up(const base::DiskId& id) const { return node->is_disk_up(id); }
-    // A slice of `length` bytes from a disk of any node. kUnavailable: that one is down. Any loop.
+    // Reads a slice of `length` bytes from a disk of any node. Fails with kUnavailable if the disk
+    // is down. Any loop.
     runtime::Task<Result<base::Buffer>> read_slice(base::DiskId from, objects::SliceAddress address,
                                                    std::uint32_t length) const;
     [[nodiscard]] bool is_self(const base::NodeId& id) const { return node->is_self(id); }
@@ -70,7 +76,7 @@ struct ReconcileContext {
     // work that must go on during an upgrade: a leader of 0.12 or older leaves it to that node. For
     // a moment two nodes may think that they are. Any loop.
     [[nodiscard]] Result<bool> is_first_up(const meta::View& view) const;
-    // Whether other nodes may read what lies here. Any loop.
+    // Whether the cluster has other nodes, which may read this node's shards. Any loop.
     [[nodiscard]] bool is_shared() const { return node->is_shared(); }
     // Whether the store has more than one disk. Any loop.
     [[nodiscard]] bool is_spread() const { return node->is_spread(); }
@@ -86,6 +92,8 @@ struct ReconcileContext {
 // number.
 struct Sharing {
     std::atomic<std::size_t> disks{0};  // in use
+    // The semaphores for DiskContext::pause_in(): one for the walkers, and one for the orphan
+    // scans.
     runtime::Semaphore walk_rest{1};
     runtime::Semaphore scan_rest{1};
     runtime::Semaphore twin_reading{1};  // one disk at a time verifies shards elsewhere (surplus.h)
@@ -100,7 +108,7 @@ struct DiskContext : ReconcileContext {
     PartitionCheck* sums = nullptr;
     base::Counter* compared_rows = nullptr;  // rows read because checksums could not decide
 
-    // Any loop.
+    // Whether `id` is this disk. Any loop.
     [[nodiscard]] bool is_here(const base::DiskId& id) const {
         return disk->id.is_zero() || (id.is_zero() ? node->disks.first() : id) == disk->id;
     }

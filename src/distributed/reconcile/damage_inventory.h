@@ -4,7 +4,9 @@
 // - before the first layout, shards that are missing from the index. With a layout the `Walker`
 //   finds those.
 //
-// It runs on the control loop. The pointers must outlive the job.
+// The layout is the map of shard positions to disks, for each partition (placement group). The job
+// runs on the control loop, the node's one event loop for Raft and background work. The pointers
+// must outlive the job.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +30,11 @@ class DamageInventory {
 
   private:
     jobs::Step step();
+    // Passes the next page of damaged or missing shards to the `Walker`.
     jobs::Step take_stock();
     runtime::Task<Result<std::vector<shards::ShardId>>> next_absent();
+    // recall() loads the file `damaged`, and remember() saves it. resign() saves it and ignores a
+    // failure.
     runtime::Task<void> resign();
     runtime::Task<void> recall();
     runtime::Task<Result<void>> remember();
@@ -37,6 +42,7 @@ class DamageInventory {
     const DiskContext* context_;
     Walker* walker_;
     bool has_recalled_ = false;
+    // All partitions have been checked for missing shards.
     bool is_counted_ = false;
     bool has_begun_ = false;       // on more than the walker's sample
     std::uint16_t partition_ = 0;  // the first one that is not done

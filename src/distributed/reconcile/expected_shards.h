@@ -3,6 +3,11 @@
 // these rules. A blob is "placed" if it is stored according to the layout; one from before the
 // first layout is only on the disk that received it, its "holder". The functions are pure; any
 // thread may call them.
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, a
+// slot is one shard position in it, and the layout is the map of slots to disks. `places` is always
+// the layout's entry for the blob's partition. `founder` is the cluster's first member, which has
+// the unplaced blobs whose rows name no holder.
 #pragma once
 
 #include <optional>
@@ -25,13 +30,13 @@ struct ExpectedShard {
     bool operator==(const ExpectedShard&) const = default;
 };
 
-// Nullopt: no slot of the blob is this disk's. `places` is of the blob's partition.
+// Returns the shard that the disk `self` must have, or nullopt if it has no slot of the blob.
 std::optional<ExpectedShard> expected_shard(const proto::Blob& blob,
                                             const meta::PartitionDisks& places,
                                             const base::DiskId& self, const base::NodeId& founder);
 
-// The same until there is a first layout (version 0): a body is on the disk that took it in, and
-// nobody fetches it from there.
+// Like expected_shard(), while there is no layout yet (version 0): a body is on the disk that
+// received it, and nobody fetches it from there.
 std::optional<ExpectedShard> expected_shard_before_layout(const proto::Blob& blob,
                                                           const meta::PartitionDisks& places,
                                                           const base::DiskId& self,
@@ -50,7 +55,8 @@ bool is_needed_at(const base::DiskId& disk, base::Slot slot, const proto::Blob& 
 std::vector<base::DiskId> homes_of(const proto::Blob& blob, const meta::PartitionDisks& places,
                                    const base::NodeId& founder);
 
-// Returns the blob's shape and shard locations, for repair. kCorrupt: the row's shape is invalid.
+// Returns the blob's shape and shard locations, for repair. Fails with kCorrupt if the row's shape
+// is invalid.
 Result<objects::BlobPlace> place_of(const base::BlobId& id, const proto::Blob& blob,
                                     const meta::PartitionDisks& places,
                                     const base::NodeId& founder);

@@ -1,6 +1,9 @@
 // The settings of the reconciler (reconciler.h), the background work that repairs, moves, scrubs
 // and deletes shards: its intervals, rate limits and grace periods, and the callbacks by which the
 // node restricts it. An "orphan" is a shard that no row of the metadata names.
+//
+// A blob is the stored bytes of one object or part, and a partition is a placement group of blobs.
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -29,8 +32,8 @@ struct Options {
     // True while diverged metadata has been found that may name the orphans, so that none is
     // deleted. Called on the control loop; may be empty.
     std::function<bool()> has_second_history{};
-    // The egress gate. While it is closed the store is a copy: no orphan is deleted and nothing
-    // expires.
+    // The switch that keeps a copy of a store, such as a restored backup, from acting as the
+    // original. While it is closed, no orphan is deleted and nothing expires.
     const jobs::EgressGate* egress_gate = nullptr;
     std::uint64_t reconcile_interval_ms = 5'000;
     runtime::Micros time_slice{2000};  // see time_slice.h; 0: pages are as short as they can be
@@ -50,7 +53,7 @@ struct Options {
     std::uint64_t parity_check_periods = 16;
     // Lifecycle rules may count days that are shorter than 24 h, as tests want them.
     bool allows_short_days = false;
-    // Asks the leader how full the disks of all members are. Empty: there is always room.
+    // Asks the leader how full the disks of all members are. If it is empty, there is always room.
     std::function<runtime::Task<Result<proto::ClusterStatus>>()> cluster_status{};
 };
 

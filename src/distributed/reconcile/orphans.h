@@ -6,6 +6,10 @@
 // It scans partition by partition. It reads a large partition only if the checksums show unknown
 // shards (disks/partition_check.h), when a grace period ends there, and once a week. It runs as a
 // job on the control loop.
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, and
+// a slot is one shard position in it. The control loop is the node's one event loop for Raft and
+// background work.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +32,8 @@ namespace hamster::reconcile {
 
 class OrphanScan {
   public:
-    // `turns` is the lock that it shares with the `Walker` of this disk; see there.
+    // `turns` is a lock that it shares with the `Walker` of this disk, so that it deletes no shard
+    // while the walker decides that the shard is here.
     OrphanScan(const DiskContext* context, runtime::Semaphore* turns, base::Metrics* metrics);
 
     [[nodiscard]] jobs::Spec job();
@@ -36,10 +41,13 @@ class OrphanScan {
     void make_due() { is_asked_ = true; }
     // The extra shards that it has found and is about to delete.
     [[nodiscard]] Backlog extra() const;
-    // Whether it keeps orphans because the store is a copy, so that newer metadata may name them.
+    // Whether it keeps orphans because the store is a copy of another one, such as a restored
+    // backup, so that newer metadata may name them.
     [[nodiscard]] bool is_held_back() const;
 
   private:
+    // What a shard is to the metadata. kGarbage is a shard of a deleted blob, which is left to the
+    // collector (collector.h).
     enum class Fate : std::uint8_t { kStays, kGarbage, kOrphan, kExtra };
     // A shard whose grace period has ended: a candidate for deletion.
     struct Suspect {
@@ -107,6 +115,7 @@ class OrphanScan {
     [[nodiscard]] bool keeps_orphans() const;
     [[nodiscard]] Result<bool> keeps_extra(const meta::View& view) const;
     runtime::Task<Result<void>> remove_suspects(Scan* scan);
+    // Takes the extra shards that are not safe to delete out of `suspects`.
     runtime::Task<Result<void>> hold_back_needed(std::vector<Suspect>* suspects);
     runtime::Task<Result<void>> remove_unneeded(std::vector<Suspect> suspects);
     void note_not_going(const shards::ShardInfo& extra);

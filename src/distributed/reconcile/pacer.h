@@ -1,7 +1,7 @@
 // Throttles one kind of background work (repair, scrub or re-encoding) to a rate in bytes per
 // second. Work that would burden an overloaded node is "held back": it runs at a small fraction of
 // the rate, but never stops. Callers are served first come, first served. Use it only on the
-// control loop.
+// control loop, the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -48,7 +48,7 @@ class Pacer {
     const bool yields_;
     Pass* pass_;
     jobs::RateLimiter pace_;
-    std::size_t held_ = 0;  // steps
+    std::size_t held_ = 0;  // the number of steps that are held back now
     runtime::Semaphore held_turn_{1};
     base::Counter& held_back_;
 };

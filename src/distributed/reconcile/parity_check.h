@@ -3,6 +3,9 @@
 // checksum. So from time to time the node of the first slot fetches one stripe from all nodes and
 // recomputes its parity. A small blob has only full copies, so each disk compares its own with the
 // hash of the body, which costs no other disk a seek. Use it only on the control loop.
+//
+// A blob is the stored bytes of one object or part, and a slot is the position of one of its
+// shards. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +30,8 @@ class ParityCheck {
     };
     // Whether the blob's turn lies after `before`, up to `now`.
     [[nodiscard]] bool is_due(const shards::ShardId& shard, const Turns& turns) const;
-    // Returns false if the slices contradict each other. A slice that cannot be fetched now is
-    // ignored.
+    // Returns false if the blob's data and parity do not match, which the reconciler calls a
+    // "contradiction". A slice that cannot be fetched now is ignored.
     runtime::Task<bool> fits(const DiskContext* disk, shards::ShardId shard, Pacer* pacer,
                              std::uint64_t bytes_per_s);
 
@@ -37,7 +40,7 @@ class ParityCheck {
         proto::Blob row;
         objects::BlobPlace place;
     };
-    // Nullopt: there is nothing to compare now.
+    // Returns nullopt if there is nothing to compare now.
     [[nodiscard]] std::optional<Known> look_up(const base::BlobId& blob) const;
     runtime::Task<bool> stripe_fits(const Known* known, Pacer* pacer, std::uint64_t bytes_per_s);
     runtime::Task<Result<base::Buffer>> read(const objects::BlobPlace* blob, base::Slot slot,

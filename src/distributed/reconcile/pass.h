@@ -5,6 +5,9 @@
 // runs into the same failure again and again would never be reported as stalled. It counts in a
 // pass that has done some work, or that takes long, unless two long passes in a row have just
 // failed without doing any work. Use it only on the control loop.
+//
+// A partition is a placement group of stored bodies. The control loop is the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +30,7 @@ class Pass {
     void note_scanned(std::optional<jobs::Progress> progress = {});
     void note_partition(std::uint16_t partition);
     void note_wait(const char* what) { job_->wait_for(what); }
-    // Whether overload holds some of its tasks back.
+    // Reports whether overload holds some of the pass's tasks back.
     void note_held_back(bool is_held_back);
     // Records an error without ending the pass. Only the first one is kept.
     void note_error(const Error& error);
@@ -42,7 +45,7 @@ class Pass {
     runtime::Time begun_;
     bool has_worked_ = false;
     bool is_long_ = false;
-    int long_passes_in_vain_ = 0;  // before this one, in a row
+    int long_passes_in_vain_ = 0;  // consecutive earlier long passes that failed without any work
     bool is_held_back_ = false;
     std::optional<Error> error_;
 };

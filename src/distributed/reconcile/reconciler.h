@@ -15,6 +15,9 @@
 //
 // Each job runs at its own pace. All work follows from the metadata and the shard index, so a crash
 // loses no pending work. Use it on the control loop, except where a comment says otherwise.
+//
+// A blob is the stored bytes of one object or part, and a profile is the k+m of the erasure code.
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +44,8 @@ namespace hamster::reconcile {
 
 class Reconciler : public objects::Repair {
   public:
-    // The pointers outlive it. `loops`: as for Repairer; they run until DataPath::stop() returns.
+    // The pointers must outlive it. `loops` are the I/O loops on which repair fetches and rebuilds
+    // bytes; they must run until DataPath::stop() returns. Without any, the control loop does that.
     Reconciler(objects::DataPath* data_path, jobs::Runner* runner, Options options,
                base::Metrics* metrics, std::vector<runtime::Executor> loops = {});
     Reconciler(const Reconciler&) = delete;
@@ -52,7 +56,8 @@ class Reconciler : public objects::Repair {
     runtime::Task<void> stop() override;
     // For a disk that comes into use later. Does nothing if it has the disk.
     void add_disk(objects::LocalDiskPtr disk);
-    // After LocalDisks::take_out(). Waits for its jobs, so a drive that hangs must be cut off.
+    // Call it after LocalDisks::take_out(). It waits for the disk's jobs, so if the drive below the
+    // disk hangs, its I/O must be cut off.
     runtime::Task<void> remove_disk(base::DiskId disk);
     // Waits until the jobs that restore, delete or rewrite have caught up. For tests and the
     // simulator; any loop.
@@ -66,14 +71,16 @@ class Reconciler : public objects::Repair {
     void note_metadata_scrubbed();
     // What it has to do and has done, on all disks that are in use.
     [[nodiscard]] ReconcileReport report();
-    // These two are empty for a disk that is not in use.
+    // These two are empty for a disk that is not in use. "Gaps" are the shards that the disk has
+    // found lost or damaged, and has not restored yet.
     [[nodiscard]] ReconcileReport report_of(const base::DiskId& disk);
     [[nodiscard]] proto::ShardGaps gaps_of(const base::DiskId& disk) const;
     [[nodiscard]] proto::ShardGaps gaps() const { return gaps_of(context_.node->disks.first()); }
-    // See Walker::mark_all_unverified(). It also applies to disks that are added later.
+    // Reports every shard as possibly missing until its disk has been scanned again. It also
+    // applies to disks that are added later.
     void mark_all_unverified();
     [[nodiscard]] bool is_all_unverified() const;
-    // Describes the deletions that are paused because the store is a copy.
+    // Describes the deletions that are paused because the store is a copy of another one.
     [[nodiscard]] std::vector<std::string> held_back() const;
     // For the operator: which versions are at risk or lost, and what can be done about lost ones.
     RiskSurvey& risk_survey() { return risk_survey_; }
@@ -112,12 +119,13 @@ class Reconciler : public objects::Repair {
     Losses losses_{&context_};
     std::unique_ptr<LostBytes> lost_bytes_ = make_lost_bytes(&context_);
     RestoreRate rate_{context_.now(), 0};
-    ReconcileReport of_former_disks_;  // what was done on them
+    ReconcileReport of_former_disks_;  // the work done on disks that are no longer in use
     std::uint64_t scrub_passes_ = 0;   // over all disks
     std::uint32_t disks_since_scrub_ = 0;
-    bool is_scrub_asked_ = false;  // the present one
+    bool is_scrub_asked_ = false;  // the running pass was requested by scrub_now()
     std::function<void()> scrub_metadata_;
     bool awaits_metadata_scrub_ = false;
+    // Whether mark_all_unverified() was called.
     bool has_doubted_ = false;
     base::Gauge& missing_gauge_;
     base::Gauge& moving_gauge_;
@@ -129,7 +137,7 @@ class Reconciler : public objects::Repair {
     base::Gauge& scrub_gauge_;
     jobs::Group jobs_;
     std::shared_ptr<jobs::Job> urgent_;  // null before start()
-    // Of run_once(), in its order.
+    // The jobs that run_once() waits for before and after the orphan scan, in order.
     std::vector<std::shared_ptr<jobs::Job>> before_orphans_;
     std::vector<std::shared_ptr<jobs::Job>> after_orphans_;
 };

@@ -12,6 +12,10 @@
 // A new blob replaces an old one only if both bodies have the same hash. After a memory fault a
 // shard may hold wrong bytes with a valid checksum. The body is then read again, leaving out one
 // shard at a time, until the hash is right. Runs as a job on the control loop.
+//
+// A blob is the stored bytes of one object or part, a partition is a placement group of blobs, and
+// a profile is the k+m of the erasure code. The control loop is the node's one event loop for Raft
+// and background work.
 #pragma once
 
 #include <cstdint>
@@ -64,36 +68,41 @@ class Reencoder {
     };
     jobs::Step step(jobs::Job* job);
     // reencode_narrowed.cc
+    // To "widen" is to re-encode the narrowed blobs in the layout's profile.
     jobs::Step widen(proto::Layout layout);
     runtime::Task<Result<void>> widen_all(proto::Reencode wanted);
     Result<std::vector<meta::BlobEntry>> next_narrowed(const meta::View& view,
                                                        const proto::Reencode& wanted);
     // reencode.cc
     jobs::Step reencode_all(proto::Layout layout);
-    // These two: false if the pass ends early.
+    // These two return false if the pass ends early.
     runtime::Task<Result<bool>> reencode_range(Cursor cursor, proto::Reencode wanted);
     runtime::Task<bool> reencode_page(std::vector<meta::BlobEntry> blobs, proto::Reencode wanted);
     // Blobs that are to be re-encoded by this node, from one page of rows.
     runtime::Task<Result<std::vector<meta::BlobEntry>>> next(meta::View view,
                                                              proto::Reencode wanted,
                                                              Cursor* cursor) const;
+    // Whether this node is responsible for the partition with these disks.
     Result<bool> is_mine(MemberDisks* members, const meta::PartitionDisks& places) const;
     // Returns the blob's current row, or nullopt if it is no longer to be re-encoded, or not by
     // this node.
     Result<std::optional<proto::Blob>> to_do(const meta::View& view, base::BlobId blob,
                                              const proto::Reencode& wanted) const;
+    // Calls to_do() on a current snapshot of the metadata.
     runtime::Task<Result<std::optional<proto::Blob>>> look(base::BlobId blob,
                                                            proto::Reencode wanted) const;
     runtime::Task<Result<std::optional<proto::Blob>>> row_of(base::BlobId blob) const;
     runtime::Task<Result<void>> look_at_space();
     bool take_room_to_encrypt(const proto::Blob& blob, const proto::Reencode& wanted);
-    // True: go on with the next one.
+    // Returns whether to go on with the next blob.
     runtime::Task<bool> try_one(meta::BlobEntry entry, proto::Reencode wanted);
     using Wanted = std::optional<proto::Reencode>;  // nullopt: any geometry that is no worse
     runtime::Task<Result<void>> replace_by(objects::StoredBody body, const meta::BlobEntry* entry,
                                            Wanted wanted);
     void note_failure(base::BlobId blob, const Error& error);
+    // False for a blob that was unreadable, until the disks report something new or a retry is due.
     runtime::Task<bool> is_worth_a_try(const meta::BlobEntry* entry);
+    // Stores the blobs of note_contradiction() again.
     runtime::Task<void> resolve_contradictions();
     runtime::Task<Result<void>> resolve(base::BlobId blob);
     struct Copy {
@@ -105,13 +114,14 @@ class Reencoder {
     runtime::Task<Copy> copy(const meta::BlobEntry* entry, const keys::SealingKey* sealing_key);
     runtime::Task<Copy> copy_without(const meta::BlobEntry* entry, std::uint64_t slots,
                                      const keys::SealingKey* sealing_key);
+    // Commits `body` in place of the blob. Returns false if the blob no longer exists.
     runtime::Task<Result<bool>> replace(const meta::BlobEntry* entry, objects::StoredBody* body,
                                         Wanted wanted);
 
     const ReconcileContext* context_;
     Pass pass_{context_};
     jobs::ResumePoint resume_point_{context_->control, "reencode"};
-    bool is_widening_ = false;  // in this step, which has no bookmark then
+    bool is_widening_ = false;  // in this step, which then saves no resume point
     std::optional<base::BlobId> narrowed_after_;
     runtime::Time widen_at_{INT64_MIN / 2};
     Result<jobs::Next> widened_ = jobs::Next::idle();  // how the last such pass has ended
@@ -129,13 +139,14 @@ class Reencoder {
     Pacer pacer_;
     base::Counter& blobs_;
     base::Counter& bytes_;
+    // The blobs whose parity does not match their data.
     std::set<base::BlobId> contradicting_;
     std::set<base::BlobId> hopeless_;  // whose body is wrong, whatever is left out; bounded
     struct LastTry {
         std::uint64_t mark = 0;  // as in ShardSearch::Found
         OncePerInterval anyway;
     };
-    std::map<base::BlobId, LastTry> unreadable_;  // bounded: of more than that nobody knows
+    std::map<base::BlobId, LastTry> unreadable_;  // bounded; further ones are not remembered
     std::map<Code, OncePerInterval> told_of_failure_;
     OncePerInterval told_of_contradiction_;
 };

@@ -4,6 +4,8 @@
 // shards and moving ones. So two more jobs, `repair` and `moves`, only report the progress of each
 // kind, and why it waits. Each disk has its own `walk`; the others exist once per node. All run on
 // the control loop.
+//
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +34,7 @@ class RepairJobs {
     [[nodiscard]] jobs::Spec urgent_job();
     [[nodiscard]] jobs::Spec pressing_job();
     [[nodiscard]] jobs::Spec repair_job();
-    // It wakes `walk` when the layout changes.
+    // This job also wakes `walk` when the layout, the map of shard positions to disks, changes.
     [[nodiscard]] jobs::Spec moves_job();
     [[nodiscard]] std::uint64_t degraded_blobs() const { return urgent_.degraded(); }
 
@@ -65,6 +67,7 @@ class RepairJobs {
     bool is_in_urgent_round_ = false;
     Seen repair_;
     Seen moves_;
+    // Limits how often each kind of failure is logged.
     std::map<Code, OncePerInterval> told_;
 };
 

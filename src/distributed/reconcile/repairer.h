@@ -12,6 +12,9 @@
 // is, because that one might hold resources that it needs. Neither it nor a repair that it waits
 // for yields to clients (share/repair_throttle.h). Use the class on the control loop, except where
 // a comment says otherwise.
+//
+// A blob is the stored bytes of one object or part, and a slot is the position of one of its
+// shards. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -40,14 +43,15 @@ class Repairer {
     // Stripes of one shard that are fetched at once.
     static constexpr std::uint32_t kStripesAtOnce = 4;
 
+    // The priority and the throttling of a repair.
     enum class Pace : std::uint8_t {
         kBackground,  // within the rate that the options give; held back for overloaded nodes
-        kLeftOut,     // the same, but before those: a write had to leave the shard out
-        kDamaged,     // before them too, and never held back: a reader or the scrub has met it
+        kLeftOut,     // as kBackground, but ahead of it: a write had to skip the shard
+        kDamaged,     // also ahead of it, and never held back: a read or the scrub found it
         kUrgent,      // a client waits for it: no rate, no window
     };
 
-    // `loops`: the I/O loops. None: the control loop does their work.
+    // `loops` are the I/O loops. If there are none, the control loop does their work.
     Repairer(const ReconcileContext* context, std::vector<runtime::Executor> loops,
              RepairThrottle::BacklogBytes backlog, base::Metrics* metrics);
 
@@ -59,7 +63,7 @@ class Repairer {
     // the disk counts as damage.
     runtime::Task<bool> is_whole(const DiskContext* disk, shards::ShardId shard,
                                  objects::Shape shape, Pace pace);
-    // Whether what an index has found is the shard in its right size.
+    // Whether the index entry `found` exists, and has the size that `shape` gives a shard.
     static bool is_present(const std::optional<shards::ShardInfo>& found,
                            const objects::Shape& shape) {
         return found && found->bytes == shape.shard_bytes() && found->slices == shape.stripes();
@@ -86,8 +90,8 @@ class Repairer {
     Pacer pacer_;
     RepairThrottle share_;
     FetchWindow window_;
-    runtime::Semaphore memory_{kMemory};         // of what goes on in the background
-    runtime::Semaphore urgent_memory_{kMemory};  // of what a client waits for: it passes that
+    runtime::Semaphore memory_{kMemory};         // for background repairs
+    runtime::Semaphore urgent_memory_{kMemory};  // for repairs that a client waits for
     std::set<std::pair<base::DiskId, shards::ShardId>> under_way_;
     std::map<base::DiskId, Totals> restored_on_;
     runtime::Signal ended_;

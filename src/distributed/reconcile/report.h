@@ -1,6 +1,8 @@
 // The backlog and the progress of one node's background work on shards: repair, moves, re-encoding
 // and scrub. `Reconciler` fills it in, for one disk or for the whole node, and `hamster status` and
 // the metrics show it. These are plain values.
+//
+// A blob is the stored bytes of one object or part.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +25,7 @@ struct ReconcileReport {
     Backlog missing;  // lost, or never written here
     Backlog moving;   // still to be copied here from other nodes
     Backlog damaged;  // found damaged, and not yet examined by repair
-    Backlog extra;    // not to be restored: other nodes have them by now, and they go soon
+    Backlog extra;    // moved to other disks, and soon to be deleted here
     // The blobs of the whole cluster whose rows record a missing shard, by this node's last full
     // scan.
     std::uint64_t degraded_blobs = 0;
@@ -31,9 +33,10 @@ struct ReconcileReport {
     std::uint64_t beyond_repair = 0;
     // The percentage of this node's shards whose presence has not been checked since the start.
     std::uint32_t unchecked_percent = 0;
-    // Since start.
+    // The following totals count since the node has started.
     std::uint64_t restored_blobs = 0;
     std::uint64_t restored_bytes = 0;
+    // Slots (shard positions in a group of blobs) whose move to this node was completed.
     std::uint64_t settled_slots = 0;
     std::uint64_t reencoded_blobs = 0;
     std::uint64_t reencoded_bytes = 0;

@@ -2,6 +2,9 @@
 // which is stored wrapped ("sealed") by a version of a master key. The job rewraps all data keys
 // with the newest version, and then drops the versions that nothing needs. No body is rewritten.
 // The metadata counts what is left, so any node can continue the work. Runs on the control loop.
+//
+// The control loop is the node's one event loop for Raft and background work. A blob is the stored
+// bytes of one object or part, and a partition is a placement group of blobs.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +35,7 @@ class Resealer {
     runtime::Task<Result<Keys>> drop_old();
     // Whether this node can unlock the key's newest version and at least one older version in use.
     runtime::Task<bool> can_advance(proto::MasterKey key);
-    // All partitions once, from the bookmark on.
+    // Goes through all partitions once, beginning at `resume_point_`.
     runtime::Task<void> reseal_all(const Keys* keys);
     runtime::Task<Result<void>> reseal_partition(const Keys* keys, std::uint16_t partition);
     // Builds the command for the blobs whose keys an older version wraps. An unreadable key is

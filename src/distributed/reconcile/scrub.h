@@ -9,6 +9,9 @@
 // A pass reads the shard index, then the segment files in their order on the disk. Small shards
 // cost no look-up unless they are damaged. The position is saved periodically, so a node that
 // restarts often still gets through all shards. After a crash some shards are read twice.
+//
+// The control loop is the node's one event loop for Raft and background work. A segment is an
+// append-only file into which shards are packed.
 #pragma once
 
 #include <cstdint>
@@ -29,8 +32,8 @@ inline constexpr std::string_view kScrubFile = "scrub";
 
 class Scrubber {
   public:
-    // For the rate limit, an index row counts as the first, and a slice as at least the second
-    // size.
+    // For the rate limit, an index row counts as kRowBytes, and a slice (a shard's piece of one
+    // stripe) as at least kLeastRead.
     static constexpr std::uint64_t kRowBytes = 1024;
     static constexpr std::uint64_t kLeastRead = 64 * 1024;
     // In a scrub that the operator did not request, a row counts as this, and a small shard as at
@@ -40,8 +43,9 @@ class Scrubber {
     // Callbacks for what the scrub finds.
     struct Findings {
         std::function<void(const shards::ShardId&)> on_damage;
+        // Called for a blob (a stored body) whose parity does not match its data.
         std::function<void(const base::BlobId&)> on_contradiction;
-        std::function<void()> on_pass;  // has ended
+        std::function<void()> on_pass;  // called when a pass has ended
     };
     Scrubber(const DiskContext* context, ParityCheck* parity, Findings findings,
              base::Metrics* metrics);
@@ -62,9 +66,12 @@ class Scrubber {
     runtime::Task<void> load();
     runtime::Task<void> save();
     jobs::Step step(jobs::Job* job);
+    // These two scrub the next page of the index, or the next segment. They return true when the
+    // pass is complete.
     runtime::Task<Result<bool>> page();
     runtime::Task<Result<bool>> next_segment();
     runtime::Task<void> go_through_small(const shards::SegmentShards* segment);
+    // What to verify of a shard: its commit record (kHome), or its slices.
     enum class Part : std::uint8_t { kHome, kSlices };
     runtime::Task<void> scrub(shards::ShardInfo shard, Part part);
     runtime::Task<void> check_parity(shards::ShardId shard);
@@ -73,6 +80,7 @@ class Scrubber {
     [[nodiscard]] bool is_interrupted() const { return context_->is_stopping() || is_asked_; }
     void begin_turns();
     bool is_damage(const shards::ShardId& shard, Part part, const Error& error);
+    // Whether damage to the shard matters, because it still exists and the metadata may need it.
     runtime::Task<bool> is_harmful(shards::ShardId shard);
     runtime::Task<Result<void>> verify(shards::ShardInfo shard);
     [[nodiscard]] std::uint64_t bytes_per_s() const;
@@ -91,7 +99,7 @@ class Scrubber {
     std::uint64_t begun_ms_ = 0;            // by the clock of this machine
     runtime::Time saved_at_{INT64_MIN / 2};
     bool is_asked_ = false;    // somebody wants a pass, and it has not begun
-    bool is_hurried_ = false;  // the pass under way is such a one
+    bool is_hurried_ = false;  // the running pass was requested by begin_now()
     Report report_;
     ParityCheck::Turns turns_;
     std::set<std::pair<shards::ShardId, Part>>

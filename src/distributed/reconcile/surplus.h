@@ -6,6 +6,9 @@
 //   Each disk gets one request for all blobs.
 // - The shard's copy on the disk that now has its slot (its "twin") is read and verified to its
 //   end.
+//
+// A blob is the stored bytes of one object or part, and a slot is the position of one of its
+// shards. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +24,7 @@
 
 namespace hamster::reconcile {
 
+// Which slots of the blob must have their shard before an extra one may be deleted.
 enum class Wholeness : std::uint8_t {
     kAllSlots,
     kReadable,  // k slots, for a full disk: the shards that are missing may wait for its space

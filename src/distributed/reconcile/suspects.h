@@ -17,11 +17,12 @@ namespace hamster::reconcile {
 
 class Suspects {
   public:
-    // Remembered at once, 6 MB or so. Others are noticed again by the next read, or by the scrub.
+    // The most shards that are remembered, in about 6 MB. Others are noticed again by the next
+    // read, or by the scrub.
     static constexpr std::size_t kMax = 64 * 1024;
 
-    // Adds a shard of `bytes` (0 if it is missing). Returns false if it is already there, or `room`
-    // is full.
+    // Adds a shard of `bytes` (0 if it is missing). Returns false if it is already there, or the
+    // queue has `room` shards.
     bool note(const shards::ShardId& shard, std::uint64_t bytes, std::size_t room) {
         const std::lock_guard lock(mutex_);
         if (shards_.size() >= room || !shards_.emplace(shard, bytes).second) return false;
@@ -39,7 +40,7 @@ class Suspects {
         const std::lock_guard lock(mutex_);
         return shards_.contains(shard);
     }
-    // The first one after `after` (nullopt: of all), in id order.
+    // Returns the next shard after `after` in id order; with nullopt, the first one.
     [[nodiscard]] std::optional<shards::ShardId> next(std::optional<shards::ShardId> after) const {
         const std::lock_guard lock(mutex_);
         const auto found = after ? shards_.upper_bound(*after) : shards_.begin();

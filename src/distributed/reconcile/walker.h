@@ -18,6 +18,11 @@
 // keeps its slot from settling, and so does a blob that stays on its old disk to get parity first
 // (reencode.h). A blob whose loss was accepted (losses/losses.h) does not, and raises no alarm;
 // each scan still tries to restore it from all members that are up.
+//
+// A blob is the stored bytes of one object or part. A partition is a placement group of blobs, a
+// slot is one shard position in it, and the layout is the map of slots to disks. A `View` is a read
+// snapshot of the metadata. The control loop is the node's one event loop for Raft and background
+// work.
 #pragma once
 
 #include <array>
@@ -53,12 +58,13 @@ class Walker {
   public:
     // The activity of repair, or of moves, summed over all rounds and disks.
     struct Activity {
-        std::size_t in_work = 0;  // shards
+        std::size_t in_work = 0;  // shards that are being restored
         std::uint64_t done_bytes = 0;
         // Why shards were skipped since the last success. kPrecondition: they wait for parity.
         std::optional<Error> hindrance;
         runtime::Time hindered_at;
-        bool has_more = false;  // that no backlog counts; only in a copy that is shown
+        // There is work that no backlog counts. It is set only in a copy for display.
+        bool has_more = false;
         void hinder(const Error& error, runtime::Time now);
     };
     // What the walkers of a node have in common.
@@ -67,7 +73,8 @@ class Walker {
         const Reencoder* reencoder;
         Activity repair{};
         Activity moves{};
-        std::size_t gathered = 0;  // shards in the laps of all disks
+        // The number of shards that all disks have queued to restore (disks/walker_laps.cc).
+        std::size_t gathered = 0;
     };
 
     // `turns` is a lock, held while deciding from a view and the index that a shard is here, and
@@ -83,36 +90,41 @@ class Walker {
         }
         jobs::Job* worker;
         Pass pass;                // has the errors that are not of one shard
-        std::size_t in_work = 0;  // shards, as the next two
+        std::size_t in_work = 0;  // counts shards, as do `failed` and `waiting`
         std::uint64_t failed = 0;
-        std::uint64_t waiting = 0;   // for parity
-        std::optional<Error> first;  // of those that failed
+        std::uint64_t waiting = 0;   // for their blob to get parity first
+        std::optional<Error> first;  // the error of the first shard that failed
     };
-    // Everything that is due now; `all`: walks every partition. One call at a time.
+    // Does everything that is due now. With `all` it walks every partition. Only one call may run
+    // at a time.
     runtime::Task<void> round(bool all, Round* round);
-    // These three may run beside it.
+    // The next three may run concurrently with round(). A "suspect" is a shard that was reported by
+    // note_suspect().
     runtime::Task<void> repair_suspects(Round* round);
-    // Restores what the rows of these blobs, which are of `view`, say is missing here. False: not
-    // all of it.
+    // Restores the shards of this disk that the rows of these blobs mark as missing. The rows must
+    // be from `view`. Returns false if some were not restored.
     runtime::Task<bool> fill_in(meta::View view, std::vector<meta::BlobEntry> blobs, Round* round);
+    // Rechecks some of the shards that are beyond repair. It forgets those that are no longer
+    // needed, and retries those for which the other disks now report something new.
     runtime::Task<void> forget_deleted(jobs::Job* worker);
     // Updates this disk's part of the gauge of shards beyond repair. That part is 0 once it is
     // stopping.
     void count_beyond_repair();
-    // A shard of this disk was found damaged or missing. Any loop.
+    // Reports that a shard of this disk was found damaged or missing. Any loop may call it.
     void note_suspect(const shards::ShardId& shard);
 
-    // As in Repair.
+    // Adjusts `found`, the state according to the shard index, for the damage that is known.
     [[nodiscard]] objects::ShardState shard_state_of(const shards::ShardId& shard,
                                                      objects::ShardState found) const;
 
     struct Report {
         bool has_slots_to_settle = false;
-        std::uint64_t walked_layout = 0;  // its version
+        std::uint64_t walked_layout = 0;  // the version of the layout that was last walked
         Backlog missing;                  // never written, or lost
         Backlog moving;                   // other disks have them for this one
         Backlog damaged;
         std::uint64_t beyond_repair = 0;
+        // Damaged shards that this disk keeps only until their slot has moved away.
         std::uint64_t damaged_sources = 0;
         std::uint64_t settled = 0;  // slots, since start
     };
@@ -128,7 +140,7 @@ class Walker {
     [[nodiscard]] bool is_all_unverified() const { return doubts_walked_ != doubts_; }
     // Repeats take_sample() with an up-to-date view, if that is due.
     runtime::Task<void> renew_sample();
-    // As in ReconcileReport.
+    // The percentage of this disk's shards whose presence has not been checked since the start.
     [[nodiscard]] std::uint32_t unchecked_percent() const;
     [[nodiscard]] std::uint64_t lost_slices() const { return lost_here_; }
 
@@ -152,14 +164,16 @@ class Walker {
         base::Slot slot;
         std::uint64_t version = 0;  // of the partition's row
         std::uint64_t created_ms = 0;
+        // The command FillSlots must record the shard as present.
         bool is_to_fill = false;
         bool is_moving = false;
-        bool is_waiting = false;   // for parity, where it is
+        bool is_waiting = false;   // it stays on its old disk until its blob has parity
         bool is_given_up = false;  // its loss is accepted
         Repairer::Pace pace = Repairer::Pace::kBackground;
         [[nodiscard]] shards::ShardId shard() const { return {blob.blob, slot}; }
     };
     using Jobs = std::vector<Job>;
+    // Counts the shards that this disk lacks in one partition.
     struct Tally {
         Backlog missing;
         Backlog moving;
@@ -174,17 +188,19 @@ class Walker {
         Jobs jobs{};
         std::optional<base::Slot> slot{};  // this disk's
         std::uint64_t version = 0;
-        bool has_sources = false;  // of that slot
+        bool has_sources = false;  // that slot is still moving here from former disks
         bool is_last = false;
         std::size_t blobs = 0;
         std::optional<base::BlobId> last{};
     };
+    // The position of survey().
     struct Cursor {
         std::uint16_t partition = 0;
         bool has_begun = false;
         std::uint64_t version = 0;
         std::optional<base::BlobId> after;
         Tally tally;
+        // If `error` is kCorrupt, records it in `noted`, skips the partition and returns true.
         bool passes_by(const Error& error, std::optional<Error>* noted);
     };
     // Partitions that are equally urgent, and how far a round has read them.
@@ -201,10 +217,11 @@ class Walker {
         std::vector<std::pair<std::uint16_t, Page>> ended;
     };
 
+    // The result of take_sample().
     struct Sample {
         std::vector<shards::ShardId> lost;
-        bool is_in_doubt = false;  // so many that the disk may lack whatever no walk has found
-        bool is_all = false;       // no walk would look at more
+        bool is_in_doubt = false;  // so many that any unchecked shard may be lost too
+        bool is_all = false;       // it covers all that a walk would check
     };
 
     // disks/walker_laps.cc
@@ -215,9 +232,11 @@ class Walker {
                                             std::vector<meta::BlobEntry> blobs) const;
     void retire_sample();
     // walker.cc
+    // Scans the partitions and records in `lacks_` what is missing. It restores nothing.
     runtime::Task<Result<void>> survey(bool all, Pass* pass);
     runtime::Task<Result<void>> survey_some(meta::View view, bool all, Cursor* cursor);
-    // What the partition lacks, by its sums. Nullopt: its rows are to be read.
+    // Returns what the partition lacks according to its checksums, or nullopt if its rows must be
+    // read.
     runtime::Task<std::optional<Tally>> tally_by_sums(std::uint16_t partition,
                                                       meta::PartitionDisks places);
     [[nodiscard]] std::vector<Route> routes_to_restore(const meta::View& view) const;
@@ -230,7 +249,7 @@ class Walker {
     };
     runtime::Task<Result<Page>> read_page(const meta::View* view, Rows rows,
                                           TimeSlice* time_slice) const;
-    // Nullopt: nothing is to be done.
+    // Returns nullopt if there is nothing to do for this blob.
     [[nodiscard]] Result<std::optional<Job>> job_of(
         Common* common, const meta::BlobEntry& entry, const meta::PartitionDisks& places,
         const std::optional<shards::ShardInfo>& found) const;
@@ -246,7 +265,7 @@ class Walker {
     // Reads the shard if a move still needs it, and brings damaged_sources_ up to date.
     runtime::Task<void> check_source(shards::ShardId shard);
     void recheck_sources();
-    // Nullopt: nobody expects this shard here.
+    // Returns nullopt if the metadata does not expect this shard here.
     Result<std::optional<Job>> job_for(const meta::View& view, const shards::ShardId& shard) const;
     // Restores the shards, and returns the jobs that failed.
     runtime::Task<Jobs> run(Jobs jobs, Round* round);
@@ -257,8 +276,10 @@ class Walker {
     };
     runtime::Task<Restored> restore(const Job* job, Round* round);
     runtime::Task<Result<Restored>> try_to_restore(const Job* job);
+    // Restores a suspect if necessary, and returns whether it is intact now.
     runtime::Task<bool> examine(const Job* job, Round* round);
     runtime::Task<void> fill(std::vector<const Job*> jobs, Pass* pass);
+    // For a blob whose loss was accepted: adds every disk that is up as a possible source.
     Result<void> look_everywhere(const meta::View& view, Job* job) const;
     runtime::Task<bool> is_still_expected(shards::ShardId shard);
     void note_failure(const Job& job, const Error& error, Round* round);
@@ -274,20 +295,20 @@ class Walker {
     std::optional<shards::ShardId> rechecked_source_;  // the last one that was looked at again
     // By partition: one more than its row's version when it was last complete here; 0: never.
     std::array<std::uint64_t, base::kPartitions> walked_{};
-    std::map<std::uint16_t, Tally> lacks_;  // none is empty
+    std::map<std::uint16_t, Tally> lacks_;  // by partition; no entry is empty
     // Of those, the ones that lack only what writes have left out, with the version of their row.
     std::map<std::uint16_t, std::uint64_t> only_left_out_;
     PendingReads read_anyway_{context_->control->clock.unix_ms()};
     std::vector<proto::SettleSlots::Settled> to_settle_;
-    std::optional<std::uint64_t> surveyed_layout_;  // its version
-    runtime::Time surveyed_at_{INT64_MIN / 2};      // all of it
+    std::optional<std::uint64_t> surveyed_layout_;  // the layout version of the last survey
+    runtime::Time surveyed_at_{INT64_MIN / 2};      // the last survey of all partitions
     bool wants_survey_ = false;                     // shards were found to be missing
     std::uint64_t doubts_ = 0;                      // calls of mark_all_unverified()
     std::uint64_t doubts_walked_ = 0;               // those before the last whole walk
     Sample sample_;
     bool is_sampled_ = false;  // from a view that was up to date
     std::set<shards::ShardId> beyond_repair_;
-    std::optional<shards::ShardId> rechecked_;  // the last one of those
+    std::optional<shards::ShardId> rechecked_;  // the last of `beyond_repair_` that was rechecked
     // For those shards, the ShardSearch::Found::mark of their last recheck.
     std::map<shards::ShardId, std::uint64_t> marks_;
     std::int64_t counted_beyond_ = 0;  // in the gauge

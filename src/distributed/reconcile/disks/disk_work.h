@@ -2,6 +2,9 @@
 // orphan scan, the scrub and compaction. They are created when the disk comes into use and dropped
 // when it goes out of use, so no stale knowledge applies to a disk that returns. `ActiveDisks` is
 // the node's registry of them. Use them on the control loop, except where a comment says otherwise.
+//
+// The control loop is the node's one event loop for Raft and background work. A "walk" is a scan
+// for missing shards (walker.h).
 #pragma once
 
 #include <cstdint>
@@ -58,6 +61,7 @@ struct DiskWork {
     runtime::Stop stop;
     const DiskContext context;
     PartitionCheck sums{&context};
+    // The lock that `walker` and `orphans` share; see the constructor of `Walker`.
     runtime::Semaphore turns{1};
     Walker walker;
     OrphanScan orphans;
@@ -70,6 +74,7 @@ struct DiskWork {
     std::shared_ptr<jobs::Job> orphans_job;
     std::shared_ptr<jobs::Job> compaction_job;
     std::shared_ptr<jobs::Job> scrub_job;
+    // Whether Walker::take_sample() was called.
     bool has_sampled = false;
     bool walks_all = false;          // the next walk looks at every partition
     std::uint64_t begun_layout = 0;  // the layout's version when the last walk began
@@ -83,7 +88,7 @@ class ActiveDisks {
   public:
     void add(const DiskWorkPtr& work);
     void erase(const base::DiskId& disk);
-    // Null: it is not in use.
+    // Returns null if the disk is not in use.
     [[nodiscard]] DiskWorkPtr find(const base::DiskId& disk) const;
     [[nodiscard]] std::vector<DiskWorkPtr> all() const;
     [[nodiscard]] std::vector<base::DiskId> ids() const;

@@ -3,6 +3,8 @@
 // tracked by id. If there are more, all are tracked together as one batch (`Cohort`), by a
 // checksum. The batch stays valid while the shards up to its newest one still have that checksum,
 // which shows that they are the same. Newer shards wait for the next batch. It does no I/O.
+//
+// A partition is a placement group of blobs.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +19,8 @@ namespace hamster::reconcile {
 
 class GraceList {
   public:
-    // Records all currently unneeded shards, sorted by id, and forgets any others.
+    // Records all currently unneeded shards, sorted by id, and forgets any others. At most
+    // `most_names` of them are tracked by id.
     void note(std::span<const shards::ShardInfo> unneeded, std::uint64_t now_ms,
               std::size_t most_names);
     // Returns a time since which the shard was in every call of note(), or nullopt if it is not
@@ -30,6 +33,7 @@ class GraceList {
         std::uint64_t newest_ms = 0;  // of ShardInfo::sealed_ms; it only sorts them
         std::uint64_t since_ms = 0;
     };
+    // A shard that is tracked by id, and since when it is unneeded.
     using Named = std::pair<shards::ShardId, std::uint64_t>;
     std::vector<Named> named_;
     std::optional<Cohort> cohort_;

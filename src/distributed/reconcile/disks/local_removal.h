@@ -1,6 +1,7 @@
-// Deletes the shards of garbage blobs from all disks of this node in parallel, for the garbage
-// collector (collector.h). A disk that is out of use is skipped: if it returns, the orphan scan
-// deletes what it still has. Call it on the control loop.
+// Deletes the shards of garbage blobs (stored bodies that nothing refers to) from all disks of this
+// node in parallel, for the garbage collector (collector.h). A disk that is out of use is skipped:
+// if it returns, the orphan scan deletes what it still has. Call it on the control loop, the node's
+// one event loop for Raft and background work.
 #pragma once
 
 #include <functional>

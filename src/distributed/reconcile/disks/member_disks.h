@@ -2,6 +2,8 @@
 // the cluster, and whether it is being drained. Repair, re-encoding and garbage collection use it
 // to decide which disks to contact or wait for. `MemberDisks` caches the results for one view of
 // the metadata, and is not thread-safe.
+//
+// The layout is the map of shard positions to disks, and a view is a read snapshot of the metadata.
 #pragma once
 
 #include <map>
@@ -17,7 +19,7 @@ struct MemberDisk {
     bool is_member = false;  // else it never comes back: it was removed, or its node was
     base::NodeId node;
     bool is_node_leaving = false;
-    bool is_leaving = false;  // with its node, or alone
+    bool is_leaving = false;  // it is dead, or being drained alone or with its node
 };
 
 class MemberDisks {
@@ -38,7 +40,7 @@ class MemberDisks {
 Result<std::vector<base::DiskId>> disks_of_members(const meta::View& view);
 // The disks that are dead, or that are being replaced, alone or with their node.
 Result<std::set<base::DiskId>> dead_or_replaced_disks(const meta::View& view);
-// For the operator: what to do about a disk that may have shards, and does not answer.
+// Tells the operator what to do about a disk that may have shards, and does not answer.
 std::string advice_for_unreachable_disk(const meta::View& view, const base::DiskId& disk);
 
 }  // namespace hamster::reconcile

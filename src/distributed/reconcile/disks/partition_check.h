@@ -6,6 +6,10 @@
 // Only shards that are really present but not needed are subtracted. So if the rest is equal, all
 // expected shards are here, whatever has changed meanwhile. Different sums prove nothing, and the
 // caller then reads the rows. Use it only on the control loop.
+//
+// A partition is a placement group of blobs, which are the stored bytes of objects or parts. The
+// layout maps its slots (shard positions) to disks, and `places` is always its entry for the
+// partition. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -26,11 +30,12 @@ class PartitionCheck {
     // unknown.
     [[nodiscard]] bool is_summed(std::uint16_t partition) const;
 
+    // The shards of a partition that this disk should have, according to the metadata.
     struct Expected {
         shards::ShardSum sum;
         std::uint64_t bytes = 0;    // of these shards, without their padding
         Backlog left_out;           // others, which their rows mark as never written
-        bool has_unplaced = false;  // blobs from before the layout, which it gives to this disk
+        bool has_unplaced = false;  // some blobs predate the layout, and now belong here
     };
     [[nodiscard]] Expected expected(std::uint16_t partition,
                                     const meta::PartitionDisks& places) const;
@@ -55,6 +60,7 @@ class PartitionCheck {
 class PendingReads {
   public:
     explicit PendingReads(std::uint64_t unix_ms) : turn_(unix_ms) {}
+    // Adds the partitions whose weekly turn has come by this time.
     void advance(std::uint64_t unix_ms);
     void begin(std::uint16_t partition) { is_owed_[partition] = true; }
     void end(std::uint16_t partition) { is_owed_[partition] = false; }
@@ -62,10 +68,12 @@ class PendingReads {
 
   private:
     meta::WeeklySchedule turn_;
+    // Whether each partition is pending.
     std::vector<bool> is_owed_ = std::vector<bool>(base::partitions());
 };
 
-// Whether shards of the partition are still moving to this disk, or away from it.
+// Whether shards of the partition are still moving to this disk (takes_over), or away from it
+// (hands_over).
 bool takes_over(const meta::PartitionDisks& places, const base::DiskId& disk);
 bool hands_over(const meta::PartitionDisks& places, const base::DiskId& disk);
 

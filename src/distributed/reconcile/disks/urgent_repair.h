@@ -2,6 +2,9 @@
 // (walker.h): those found damaged, and those that a write had to skip. The metadata lists the blobs
 // with skipped shards ("degraded"). This class reads that list once for the whole node, and hands
 // each disk its part. `RepairJobs` runs it, on the control loop.
+//
+// A blob is the stored bytes of one object or part. The control loop is the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +20,7 @@ class UrgentRepair {
     UrgentRepair(const ReconcileContext* context, const ActiveDisks* disks)
         : context_(context), disks_(disks) {}
 
-    // One call at a time.
+    // Restores all of these shards. Only one call may run at a time.
     runtime::Task<void> run(Walker::Round* round);
     // The most urgent part of run(): damaged shards, and blobs that cannot lose another shard. It
     // may run concurrently with the rest, which can take long.
@@ -34,7 +37,7 @@ class UrgentRepair {
   private:
     // How far a search through the degraded blobs is.
     struct Search {
-        bool is_for_risk = false;
+        bool is_for_risk = false;  // only for blobs that cannot lose another shard
         std::optional<base::BlobId> after{};
         std::uint64_t seen = 0;
         bool has_failed = false;  // to restore a shard

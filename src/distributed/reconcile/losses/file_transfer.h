@@ -1,7 +1,7 @@
 // Transfers a file from the operator's machine to the node, piece by piece, for `hamster put-back`
 // (put_back.h). The node names the range that it needs next, and the operator's command polls for
 // that and sends it. So the node needs no access to the file, and holds only one piece at a time.
-// Use it only on the control loop.
+// Use it only on the control loop, the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,8 @@ class FileTransfer {
     // Reads from `copy` instead of the operator's command. It must outlive the last fetch().
     void take_from(const OtherCopy* copy) { copy_ = copy; }
 
-    // Waits for the sender. kUnavailable: it has gone, or the node stops.
+    // Waits for the sender to deliver the piece. Fails with kUnavailable if the sender has gone, or
+    // the node is stopping.
     runtime::Task<Result<std::string>> fetch(objects::ByteRange piece);
 
     // The range that fetch() is waiting for, if any.

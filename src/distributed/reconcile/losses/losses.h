@@ -3,6 +3,9 @@
 // Once a loss is accepted, no drain or move waits for its blobs, but their remaining shards are
 // kept. If enough shards turn up again, a job marks the blob as found, and it is repaired like any
 // other. Use it only on the control loop.
+//
+// A blob is the stored bytes of one object or part. The control loop is the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -29,17 +32,20 @@ struct PutBackStep {
     objects::ByteRange wanted;  // the next range to send; empty: poll again
     bool is_checked = false;    // all of the file matches
     bool is_done = false;
-    Backlog put;  // so far
+    Backlog put;  // the blobs that are restored so far
 };
 
 class Losses {
   public:
     explicit Losses(const ReconcileContext* context) : context_(context) {}
 
-    // Accepts the loss, idempotently, and returns when it was accepted. Errors as for find_lost().
+    // Accepts the loss, idempotently, and returns the time at which it was accepted. Fails like
+    // find_lost(). The command is proposed to `through`, a wrapper of the metadata's Raft group
+    // that attributes it to the operator; if that is null, to the node's own group.
     runtime::Task<Result<std::uint64_t>> accept(VersionPlace place, meta::Group* through = nullptr);
 
-    // Errors as of find_lost() and PartCheck::run(); each of them ends the session.
+    // Begins a session. `clients` is the client's key, for a version with SSE-C. Fails like
+    // find_lost() and PartCheck::run(); each error ends the session.
     runtime::Task<Result<PutBackStep>> begin_put_back(VersionPlace place, std::uint64_t file_bytes,
                                                       std::optional<crypto::Key256> clients,
                                                       proto::Caller caller = {});
@@ -55,7 +61,9 @@ class Losses {
     struct Session;
     runtime::Task<void> work(std::shared_ptr<Session> session);
     jobs::Step step(jobs::Job* job);
+    // Checks the next page of the blobs whose loss was accepted.
     runtime::Task<Result<void>> look_at_next();
+    // Marks the blob as found if all of it can be read, and returns whether it did.
     runtime::Task<Result<bool>> note_if_found(meta::View view, const SurvivingShards* remains);
     runtime::Task<void> hasten_repair(const SurvivingShards* remains);
 
@@ -63,7 +71,7 @@ class Losses {
     Pass pass_{context_};
     std::map<std::uint64_t, std::shared_ptr<Session>> sessions_;
     std::uint64_t begun_ = 0;
-    std::optional<base::BlobId> looked_at_;  // last
+    std::optional<base::BlobId> looked_at_;  // the last blob that look_at_next() has checked
     // Blobs that have enough shards but fail to read. Bounded, and cleared periodically.
     std::set<base::BlobId> damaged_;
     runtime::Time damaged_since_{};

@@ -1,6 +1,7 @@
 // The interface through which import and replication handle object versions that this store cannot
 // read. They can query which versions and parts are lost, and restore them from the copy in another
-// store. It may be called from any event loop; the work runs on the control loop.
+// store. It may be called from any event loop; the work runs on the control loop, the node's one
+// event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -25,7 +26,7 @@ struct OtherCopy {
     // Returns exactly this range of the version, at most 4 MiB. First everything is fetched in
     // order, to verify it. Then the lost parts are fetched again, to store them.
     std::function<runtime::Task<Result<std::string>>(objects::ByteRange)> fetch;
-    runtime::Executor loop;  // on which the tasks of `fetch` run. It is itself called on any
+    runtime::Executor loop;  // runs the tasks of `fetch`, which itself may be called on any loop
     std::optional<std::uint64_t> only_part_at = {};  // an offset: other parts are left alone
 };
 
@@ -36,11 +37,13 @@ class LostBytes {
     // Returns the risk of each version, as `hamster objects` reports it, without reading any body.
     // A deleted version counts as safe.
     virtual runtime::Task<Result<std::vector<Risk>>> risks_of(std::vector<VersionPlace> places) = 0;
-    // Errors as of find_lost().
+    // Returns the byte ranges of the version's lost parts. Fails like find_lost() in
+    // lost_version.h.
     virtual runtime::Task<Result<std::vector<objects::ByteRange>>> lost_parts(
         VersionPlace place) = 0;
-    // As `hamster put-back`: the version keeps its row, so a lock is no obstacle. kPrecondition: it
-    // is not lost, or the copy has other bytes. An error of `fetch` is passed on.
+    // Restores the version from `copy`, as `hamster put-back` does from a file. The version keeps
+    // its row, so an object lock is no obstacle. Fails with kPrecondition if it is not lost, or the
+    // copy has other bytes. An error of `fetch` is passed on.
     virtual runtime::Task<Result<void>> put_back(VersionPlace place, OtherCopy copy,
                                                  proto::Caller caller, keys::KeyRing* ring) = 0;
 };

@@ -2,6 +2,9 @@
 // blobs. A blob counts as lost only if too few shards are left and every member that may have one
 // has responded; a node that is merely down does not make a blob lost. This check comes before
 // `hamster accept-loss` and `hamster put-back` (losses.h). Call it on the control loop.
+//
+// A blob is the stored bytes of one object or part, and a slot is the position of one of its
+// shards. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +33,8 @@ struct SurvivingShards {
     [[nodiscard]] objects::Readability readability() const;
 };
 
-// Queries all disks, and returns the results in the order of `blobs`. kCorrupt: a row is invalid.
+// Queries all disks, and returns the results in the order of `blobs`. Fails with kCorrupt if a
+// blob's row is invalid.
 runtime::Task<Result<std::vector<SurvivingShards>>> find_surviving_shards(
     const ReconcileContext* context, meta::View view, std::vector<meta::BlobEntry> blobs);
 
@@ -45,7 +49,7 @@ struct LostVersion {
     VersionPlace place;
     proto::Version version;
     std::vector<Part> parts;        // those that are not empty
-    std::uint64_t accepted_ms = 0;  // as in VersionRisk
+    std::uint64_t accepted_ms = 0;  // when the operator accepted all its losses; 0: has not
 
     // Fills in the fields by which a command names it.
     template <class Command>

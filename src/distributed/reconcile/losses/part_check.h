@@ -3,6 +3,9 @@
 // its S3 checksums, the hash in its blob's row and, if the part is lost, every slice that a member
 // still has. For a compressed part only the uncompressed bytes are compared, because another zstd
 // version compresses differently. It writes nothing. Use it only on the control loop.
+//
+// A blob is the stored bytes of one part, and a slice is a shard's piece of one stripe. The control
+// loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +19,8 @@
 
 namespace hamster::reconcile {
 
-// The SHA-256 of each piece of a part, as it was when it was checked.
+// The SHA-256 of each piece of a part, as it was when it was checked. A piece is what
+// `FileTransfer` fetches at a time.
 using PieceHashes = std::vector<std::string>;
 
 // One part, as it comes from the file.
@@ -55,12 +59,13 @@ class PartCheck {
     runtime::Task<Result<PieceHashes>> run(FileTransfer* feed, std::optional<crypto::Key256> key);
 
   private:
+    // The name and the expected value of one digest.
     struct Known {
         std::string name;
         std::string value;
     };
     void expect(const proto::Checksum& checksum);
-    // `stored`: the part as its blob has it.
+    // `stored` returns the part's bytes as its blob stores them.
     runtime::Task<Result<void>> read_through(objects::BodySource* stored);
     static runtime::Task<Result<void>> read_to_end(objects::BodySource* plain);
     runtime::Task<Result<void>> compare_stripe(std::uint32_t stripe, base::Bytes bytes);
@@ -74,7 +79,7 @@ class PartCheck {
     std::vector<Known> known_;  // one for each of digests_
     std::vector<crypto::Digest> digests_;
     std::vector<objects::BlobPlace::Shard> shards_;  // that are still to be compared
-    std::vector<std::string> other_shards_;          // what is said of those that differ
+    std::vector<std::string> other_shards_;          // descriptions of the shards that differ
     bool has_proof_ = false;                         // something better than MD5 is compared
 };
 

@@ -6,6 +6,9 @@
 // An encrypted body keeps its key, so the same bytes are stored as before. A compressed body may
 // compress differently, and the old key must never encrypt different bytes, so it gets a new key.
 // Use it only on the control loop.
+//
+// A blob is the stored bytes of one object or part. The control loop is the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -32,14 +35,16 @@ class PutBack {
     // Verifies the file and restores the lost parts. Call it once.
     runtime::Task<Result<void>> run();
 
+    // The transfer through which the file arrives.
     FileTransfer& feed() { return feed_; }
+    // Whether the whole file has been verified.
     [[nodiscard]] bool is_checked() const { return is_checked_; }
     // What is committed so far.
     [[nodiscard]] Backlog done() const { return done_; }
 
   private:
     using Part = LostVersion::Part;
-    // Nullopt: the part is not encrypted.
+    // Returns nullopt if the part is not encrypted.
     runtime::Task<Result<std::optional<crypto::Key256>>> key_of(const Part* part);
     runtime::Task<Result<objects::StoredBody>> store(const Part* part, PieceHashes* marks);
     runtime::Task<Result<void>> commit(const Part* part, objects::StoredBody* body);

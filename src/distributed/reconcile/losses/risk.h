@@ -23,8 +23,8 @@ enum class Risk : std::uint8_t {
     kLost,         // too few shards are left, whoever comes back
 };
 
-// Classifies a blob that needs any `k` shards. `slots` has the best state that any node reports of
-// each.
+// Classifies a blob (the stored bytes of an object or part) that needs any `k` shards. For each
+// shard position, `slots` has the best state that any node reports.
 Risk risk_of(std::uint32_t k, std::span<const objects::ShardState> slots);
 
 // Names an object version; a zero id is the null version. As a cursor, no key means the bucket's
@@ -42,13 +42,13 @@ struct VersionRisk {
     std::uint64_t size = 0;
     Risk risk = Risk::kSafe;
     std::uint64_t accepted_ms = 0;    // when the operator accepted all its losses; 0: has not
-    std::string origin_version = {};  // as in proto::Origin
+    std::string origin_version = {};  // its id in the store that it came from; see proto::Origin
 };
 
 // One page of the listing of versions that are not safe.
 struct RiskPage {
     std::vector<VersionRisk> unsafe;
-    std::optional<VersionPlace> next;  // to go on behind; nullopt: these were the last ones
+    std::optional<VersionPlace> next;  // the cursor for the next page; nullopt after the last one
 };
 
 }  // namespace hamster::reconcile

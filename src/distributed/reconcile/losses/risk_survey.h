@@ -1,7 +1,7 @@
 // Finds the stored object versions that are at risk or lost (risk.h), for `hamster objects`. It
 // reads a page of versions from the metadata, and queries the nodes for which of their shards they
-// have. It changes nothing. Call it on the control loop; rows and indexes are read on the blocking
-// pool, because there may be millions.
+// have. It changes nothing. Call it on the control loop, the node's one event loop for Raft and
+// background work. Rows and indexes are read on the blocking pool, because there may be millions.
 #pragma once
 
 #include <cstdint>
@@ -18,11 +18,12 @@ class RiskSurvey {
     // Checks the versions that follow `after` (if empty, from the first bucket on), as many as fit
     // into bounded time and memory. Fails with kCorrupt if a row cannot be read.
     runtime::Task<Result<RiskPage>> next_page(VersionPlace after);
-    // As LostBytes::risks_of().
+    // Returns the risk of each version, without reading any body. A deleted version counts as safe.
     runtime::Task<Result<std::vector<Risk>>> risks_of(std::vector<VersionPlace> places);
 
   private:
-    // Returns a linearizable view if there is a leader, and otherwise the local one.
+    // Returns a linearizable snapshot of the metadata if there is a leader, and otherwise the local
+    // one.
     runtime::Task<meta::View> newest_view();
 
     const ReconcileContext* context_;

@@ -3,6 +3,9 @@
 // and adjusts a rate so that few are. Slices are spaced evenly at that rate. Without clients
 // nothing waits. However slow the clients are, the rate is at least kLeastRate, and enough to
 // finish the repair within kLongestRepair. Use it only on the control loop.
+//
+// A slice is a shard's piece of one stripe. The control loop is the node's one event loop for Raft
+// and background work.
 #pragma once
 
 #include <cstdint>
@@ -33,13 +36,16 @@ class RepairThrottle {
 
   private:
     static constexpr runtime::Time kLongAgo{INT64_MIN / 2};
+    // A node's last report, and when to poll it next.
     struct NodeDelays {
         limit::LatencyCounts said;
         runtime::Time said_at = kLongAgo;
         runtime::Time ask_at = kLongAgo;
     };
 
+    // Adjusts the rate and polls the nodes, if that is due.
     void look();
+    // Raises `floor_` to the rate that finishes the backlog within kLongestRepair.
     void follow_backlog();
     [[nodiscard]] double rate_now() const;
     runtime::Task<void> ask(base::NodeId node, bool disturbs);
@@ -48,11 +54,11 @@ class RepairThrottle {
     objects::LocalNode* node_;
     BacklogBytes backlog_;
     std::map<base::NodeId, NodeDelays> node_delays_;
-    limit::LatencyCounts heard_;  // since the last look
+    limit::LatencyCounts heard_;  // delays reported since the last look()
     double rate_ = kLeastRate;
     double floor_ = kLeastRate;
     runtime::Time backlog_asked_at_ = kLongAgo;
-    runtime::Time began_ = kLongAgo;  // this repair
+    runtime::Time began_ = kLongAgo;  // the start of this repair
     runtime::Time looked_at_ = kLongAgo;
     runtime::Time has_clients_until_ = kLongAgo;
     runtime::Time gives_way_until_ = kLongAgo;

@@ -22,13 +22,14 @@ class SpaceBudget {
     // Whether the budget is running low, so that renew() should be called soon.
     [[nodiscard]] bool runs_low() const { return runs_low_; }
 
-    // These two: of what take() has refused since forget_refused().
+    // Whether take() has refused a shard since forget_refused(), and whether one of those would fit
+    // now.
     [[nodiscard]] bool has_refused() const;
     [[nodiscard]] bool has_room_for_a_refused_one() const;
     void forget_refused() { least_to_borrow_ = least_to_keep_ = UINT64_MAX; }
 
   private:
-    // `sharers`: so many disks may have this free space in common.
+    // `sharers` is the number of disks that may have this free space in common.
     void note_disk(std::uint64_t free_bytes, std::uint64_t total_bytes, std::uint64_t sharers = 1);
 
     // All in bytes of one disk. The budget to "borrow" is for space that comes back when the old
