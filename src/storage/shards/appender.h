@@ -3,6 +3,8 @@
 // that queue up during one durable write share the next one (group commit), and the next segment is
 // prepared in the background. Only one write is in flight, so every record before a valid group in
 // its segment was either acknowledged or failed. It runs on the control loop.
+//
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <deque>
@@ -23,7 +25,7 @@ struct Append {
     base::Buffer payload;
     std::uint64_t payload_hash = 0;
     std::uint64_t sealed_ms = 0;
-    std::optional<Geometry> large;  // of a seal
+    std::optional<Geometry> large;  // set for a seal record
     Mode mode = Mode::kNew;
     // Set for a move by compaction, which takes effect only if the shard's index row still has this
     // sequence number.
@@ -42,8 +44,9 @@ class SmallLane {
 
     void start();
     void stop();  // appends queued before it still happen; the gate waits for them
-    // Returns when the record is durable and indexed. Fails with kAlreadyExists, kNoSpace, kIo or
-    // kUnavailable. At most one record of a shard is in flight; a second one waits for it.
+    // Returns when the record is durable and indexed, with Append::outcome. Fails with
+    // kAlreadyExists, kNoSpace, kIo or kUnavailable. At most one record of a shard is in flight; a
+    // second one waits for it.
     runtime::Task<Result<bool>> append(std::shared_ptr<Append> record);
     // Retries to prepare the next segment. Call it when there may be space again.
     void retry_prepare();
@@ -64,6 +67,7 @@ class SmallLane {
     base::Buffer build(const Group& group, const std::vector<Placed>& placed,
                        std::uint64_t bytes) const;
     Result<void> commit(const Group& group, const std::vector<Placed>& placed, std::uint64_t bytes);
+    // Wakes the callers that wait for these records.
     void settle(const Group& group);
     void fail_queue(const Error& error);
     void seal_active();

@@ -7,6 +7,9 @@
 // and a reader that finds the old location gone retries. A slice that fails verification is moved
 // with its old checksum, so it stays detectably corrupt. What the disk cannot read stays in place,
 // since it may be readable later.
+//
+// A segment is an append-only file into which shards are packed, and a sealed one takes no new
+// records. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include "shards/appender.h"
@@ -21,7 +24,8 @@ class Compactor {
     Compactor(Core* core, SmallLane* small, LargeLane* large, Reclaimer* reclaimer)
         : core_(core), small_(small), large_(large), reclaimer_(reclaimer) {}
 
-    // False: no segment was sparse enough, or a compaction is going on already.
+    // Compacts one segment. Returns false if none was sparse enough, or a compaction is already
+    // running.
     runtime::Task<Result<bool>> run();
 
   private:
@@ -33,8 +37,8 @@ class Compactor {
     runtime::Task<Result<void>> move_shard(SegmentRef segment, ShardId id);
     runtime::Task<Result<SliceRead>> read_place(SegmentRef segment, SlicePlace place, ShardId id,
                                                 std::uint32_t stripe);
-    // Copies one extent; the new one comes back through `out`, which holds it pinned. kCorrupt: the
-    // disk cannot read it.
+    // Copies one extent. The new one comes back through `out`, which keeps it pinned. Fails with
+    // kCorrupt if the disk cannot read it.
     runtime::Task<Result<void>> copy_extent(SegmentRef segment, ShardId id,
                                             const Geometry* geometry, std::uint32_t first_stripe,
                                             Extent extent, LargeWrite* out);

@@ -2,6 +2,9 @@
 // files, the open files, the accounting of space and the counters for new ids. `StoreImpl` owns it,
 // and the write paths, compaction and recovery hold a pointer to it. Everything here belongs to the
 // control loop, unless a member's own header says otherwise.
+//
+// The control loop is the node's one event loop for Raft and background work. A `World` is a clock,
+// disk, network and random source.
 #pragma once
 
 #include <functional>
@@ -46,7 +49,9 @@ struct Core {
     Directory directory;         // of that path
     runtime::World index_world;  // with the disk of `index_dir`
     const std::string index_dir;
-    const std::unique_ptr<IndexStamp> tie;  // null: the index lies beside the segments
+    // Ties an index on another drive to the segments. Null if the index lies beside them, or the
+    // store is read-only.
+    const std::unique_ptr<IndexStamp> tie;
     const Options options;
     const ResourceShare share = share_of(options, options.stores);
     const bool is_rotational = lies_on_hard_disk();
@@ -57,8 +62,10 @@ struct Core {
     SpaceTracker space;
     HangDetector hang_detector;
     std::unique_ptr<Index> index;  // set by open, then never changed
+    // Counts the running tasks, for which a stop waits.
     runtime::Gate gate;
     runtime::Signal sync_ended;
+    // The bytes of large shards that may be accepted and not yet written.
     runtime::Semaphore write_budget{share.write_bytes};
     std::set<ShardId> damaged;      // for Store::take_damaged()
     bool is_index_suspect = false;  // a marker file tells the next start to check it

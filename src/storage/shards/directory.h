@@ -13,14 +13,15 @@
 
 namespace hamster::shards {
 
-// File names under `dir`.
+// Returns the path of a segment file in `dir`. `lane` says whether the segment is for small or
+// large shards.
 std::string segment_path(const std::string& dir, std::uint32_t id, Lane lane);
 struct SegmentName {
     std::uint32_t id = 0;
     Lane lane = Lane::kSmall;
 };
 std::optional<SegmentName> parse_segment_name(std::string_view name);
-// A file still being made; recovery removes it.
+// The suffix of a file that is still being created. Recovery removes such files.
 inline constexpr std::string_view kNewSuffix = ".new";
 // Created before the first segment. A directory without it is not the store's, for example because
 // the disk is not mounted.
@@ -28,7 +29,8 @@ inline constexpr std::string_view kMarkFile = "segments.here";
 
 // A failed fsync of the directory may drop names that other tasks have created, and their own fsync
 // would then succeed all the same. So a name counts as durable only if failures() has not changed
-// between its creation and the end of its own fsync. Used on the control loop.
+// between its creation and the end of its own fsync. Use it on the control loop, the node's one
+// event loop for Raft and background work.
 class Directory {
   public:
     Directory(runtime::World* world, std::string path) : world_(world), path_(std::move(path)) {}

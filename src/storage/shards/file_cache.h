@@ -2,6 +2,9 @@
 // many segments it has. When the limit is reached, the least recently used file is closed, but
 // never one that a caller still holds. Files are opened on the control loop, and any loop may take
 // one that is open.
+//
+// A segment is an append-only file into which shards are packed. The control loop is the node's one
+// event loop for Raft and background work.
 #pragma once
 
 #include <cstddef>
@@ -53,9 +56,10 @@ class FileCache {
     FileCache(runtime::World* control, Directory* directory, std::size_t limit,
               StoreMetrics* meters);
 
-    // Waits while all are in use. Any loop. kIo: the device failed. kUnavailable: it cannot be
-    // opened now (no descriptors, a disk that is not mounted), which says nothing about what is in
-    // it. A file that is being deleted gives either.
+    // Returns the open file, and waits while the limit is reached and all files are in use. Any
+    // loop may call it. Fails with kIo if the hardware has failed. Fails with kUnavailable if the
+    // file cannot be opened now (no descriptors, a disk that is not mounted), which says nothing
+    // about what is in it. A file that is being deleted gives either error.
     runtime::Task<Result<OpenFile>> open(SegmentFileRef file);
 
     // The following methods are for the control loop only.
@@ -79,7 +83,9 @@ class FileCache {
     runtime::Task<Result<OpenFile>> open_here(SegmentFileRef file);
     runtime::Task<Result<OpenFile>> open_again(SegmentFileRef file);
     runtime::Task<Result<OpenFile>> open_counted(std::string path, runtime::Disk::Mode mode);
+    // Waits until one more file may be opened, and returns a copy of `places_`.
     runtime::Task<std::shared_ptr<const char>> take_place();
+    // Closes the least recently used idle file. Returns false if all are in use.
     bool close_one();
 
     runtime::World* control_;

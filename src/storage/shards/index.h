@@ -10,6 +10,10 @@
 //   t                             -> stamps, if the index is on another drive: index_stamp.h
 //   p | partition, and n          -> the digest of its shards, and a stamp: partition_sums.h
 //   m                             -> format version
+//
+// A blob is the stored bytes of one object or part, a slot is the position of one of its shards,
+// and a partition is a placement group of blobs. A drive is the hardware below the store's
+// directory. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -39,6 +43,8 @@ struct CommitRecord {
     bool operator==(const CommitRecord&) const = default;
 };
 
+// The index entry of one shard. `sequence` and `sealed_ms` are from the header of its commit record
+// (record.h).
 struct Row {
     std::uint64_t sequence = 0;
     std::uint64_t sealed_ms = 0;
@@ -84,7 +90,7 @@ Result<std::optional<Row>> row_in(const kv::Snapshot& snapshot, ShardId id);
 
 class Index {
   public:
-    // `drive`: on which the store lies; may be null.
+    // `drive` is the drive on which `store` lies. It may be null.
     Index(std::unique_ptr<kv::Store> store, runtime::World* world,
           std::shared_ptr<runtime::Drive> drive)
         : world_(world), drive_(std::move(drive)), store_(std::move(store)) {}
@@ -98,7 +104,8 @@ class Index {
         if (!is_guarded()) co_return fn();
         co_return co_await runtime::run_blocking(&world_->pool, std::move(fn));
     }
-    // The same for an `fn` that kv::read() accepts. The loop blocks on no drive of any kind.
+    // Like off_loop(), for an `fn` that kv::read() accepts. The loop blocks on no drive of any
+    // kind.
     template <class Fn>
     runtime::Task<std::invoke_result_t<Fn>> read(Fn fn) const {
         return is_guarded() ? off_loop(std::move(fn)) : kv::read(&world_->pool, std::move(fn));
@@ -127,13 +134,16 @@ class Index {
     [[nodiscard]] Result<std::vector<ShardInfo>> list(std::optional<ShardId> after,
                                                       std::size_t limit) const;
     [[nodiscard]] Result<std::vector<ShardInfo>> of_blobs(const std::vector<BlobId>& blobs) const;
-    // False when there is no index yet (or it was lost). kUnsupported: a newer format.
+    // Returns false if there is no index yet, or it was lost. Fails with kUnsupported if it has a
+    // newer format.
     [[nodiscard]] Result<bool> exists() const;
     Result<void> mark_created();
     [[nodiscard]] Result<std::map<std::uint32_t, SegmentRow>> segments() const;
-    // For a segment that segments() did not name. kCorrupt: the index has rows about it.
+    // Checks a segment that segments() did not name. Fails with kCorrupt if the index has rows
+    // about it.
     [[nodiscard]] Result<void> check_unknown(std::uint32_t segment) const;
-    // Reads all rows. kCorrupt: they do not add up to what the rows of the segments count.
+    // Reads all rows. Fails with kCorrupt if they do not add up to the counts in the rows of the
+    // segments.
     [[nodiscard]] Result<void> check_counts() const;
     // Reads all rows, for sums().
     [[nodiscard]] Result<std::vector<ShardSum>> sum_up() const;
@@ -165,17 +175,18 @@ class Change {
 
     // Sees this change's own writes.
     Result<std::optional<Row>> lookup(ShardId id) const;
-    // `old`: the row it takes the place of.
+    // `old` is the row that `row` replaces, if any.
     void set(ShardId id, const std::optional<Row>& old, const Row& row);
     void erase(ShardId id, const Row& old);
-    // The same, but the extents of the old row are not freed: a later row may come to name them.
+    // Like set() and erase(), but the extents of the old row are not freed: a later row may come to
+    // name them.
     void set_keeping_extents(ShardId id, const std::optional<Row>& old, const Row& row);
     void erase_keeping_extents(ShardId id, const Row& old);
     // The segment's state row is written even if no count of it changes.
     void touch(std::uint32_t segment) { deltas_.try_emplace(segment); }
     void add_hole(const Hole& hole);
     void drop_hole(const Hole& hole);
-    // Every row about the segment itself. It must hold nothing live.
+    // Deletes every row about the segment itself. It must hold nothing live.
     void drop_segment(std::uint32_t segment);
     // Applies the change, and returns the ranges of large segments that it freed, for which it also
     // writes rows. After kIo nothing has changed.

@@ -1,8 +1,9 @@
 // Verifies that a shard index on a separate drive belongs to the current state of its segment
 // files. Either drive can be rolled back, or used without the other, and a mismatched index would
-// hide shards or free their space. So the index stores a random stamp in advance, and after each
-// flush, before any space is freed, that stamp is written to the disk of the segments. If the
-// stamps do not match at a start, the index is rebuilt. It runs on the control loop.
+// hide shards or free their space. So the index stores a random value, the "stamp", in advance.
+// After each flush, before any space is freed, that stamp is written to the drive of the segments.
+// If the stamps do not match at a start, the index is rebuilt. It runs on the control loop, the
+// node's one event loop for Raft and background work.
 #pragma once
 
 #include <map>
@@ -27,7 +28,7 @@ class IndexStamp {
                                              const SegmentTable::Map* segments);
     // Writes the next stamp. Call it after each flush, one call at a time.
     runtime::Task<Result<void>> advance(Index* index);
-    // One of the checks has failed.
+    // Whether begin() or check_newest() has found a mismatch.
     [[nodiscard]] bool was_broken() const { return was_broken_; }
 
   private:

@@ -4,6 +4,9 @@
 // compaction moves), and `WriteScheduler` schedules the writes on a hard disk. The shard exists
 // only once its seal record, which lists the extents, is durable in a small segment. It runs on the
 // control loop.
+//
+// A slice is a piece of a shard, of up to 256 KiB. The control loop is the node's one event loop
+// for Raft and background work.
 #pragma once
 
 #include <atomic>
@@ -35,16 +38,18 @@ class WriteScheduler {
 
     explicit WriteScheduler(Core* core) : core_(core) {}
 
-    // Of a file that is about to be written.
+    // Notes whether the file that is about to be written lies on a slow device, such as a hard
+    // disk.
     void note_device(const runtime::File* file) {
         is_slow_ = runtime::is_on_slow_device(file).value_or(core_->is_rotational);
     }
     // Whether shards take turns, which they do only on a slow device.
     [[nodiscard]] bool are_taken() const { return is_slow_ && rate_ < kFastestRate; }
-    // Whether the disk can write in one round what has gathered.
+    // Whether the disk can write all buffered slices in one kRound.
     [[nodiscard]] bool has_room() const;
     [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
     void enqueue(std::shared_ptr<LargeWrite> write);
+    // Lets the queued shards write, in turn.
     void serve();
     void begin_write();
     void end_write(std::uint64_t bytes);
@@ -56,7 +61,7 @@ class WriteScheduler {
     void end_drain();
 
   private:
-    static constexpr std::uint64_t kFastestRate = 350;  // of a hard disk
+    static constexpr std::uint64_t kFastestRate = 350;  // of a hard disk, in bytes per microsecond
 
     Core* core_;
     bool is_slow_ = false;
@@ -101,7 +106,7 @@ class LargeLane {
 
 class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
   public:
-    // Bytes of one write; writes of one shard in flight.
+    // The size of one write in bytes, and how many writes of one shard may be in flight.
     static constexpr std::size_t kWriteBytes = 4 * std::size_t{kMaxSpan};
     static constexpr std::size_t kInFlight = 2;
     // A longer shard is also synced on its way: where direct writes wait in memory (ZFS, a virtual
@@ -110,11 +115,13 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     // The most one shard reserves at a time, so that many slow uploads do not fill a disk.
     static constexpr std::uint64_t kMaxReserve = 64 << 20;
 
-    // `expected_bytes` of payload, 0 if unknown. `first_stripe` is that of the first add().
+    // `expected_bytes` is the size of the payload, or 0 if that is unknown. `first_stripe` is the
+    // number of the slice in the first add().
     LargeWrite(Core* core, LargeLane* lane, Reclaimer* reclaimer, ShardId id,
                std::uint64_t expected_bytes, std::uint32_t first_stripe);
 
-    // The next slice; `hash` is what its header will say. Waits while too much is in flight.
+    // Adds the next slice; `hash` is the payload hash for its header. Waits while too much is in
+    // flight.
     runtime::Task<Result<void>> add(base::Buffer slice, std::uint64_t hash);
     // Makes everything that was added durable, and releases unused reserved space.
     runtime::Task<Result<void>> drain();
@@ -129,11 +136,13 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     [[nodiscard]] bool is_idle() const { return in_flight_ == 0; }
 
     // For WriteScheduler.
-    bool take_turn(std::uint64_t most_bytes);  // false: it has nothing to write now
+    // Starts a write of up to `most_bytes`. Returns false if there is nothing to write now.
+    bool take_turn(std::uint64_t most_bytes);
+    // Whether all slices have been added.
     [[nodiscard]] bool is_whole() const { return draining_; }
     [[nodiscard]] bool ends_soon() const;
 
-    // The owner's handle is gone. Any loop.
+    // Records that the owner's `Writer` was destroyed. Any loop may call it.
     void abandon() { abandoned_ = true; }
     [[nodiscard]] bool is_abandoned() const { return abandoned_; }
 
@@ -171,7 +180,7 @@ class LargeWrite : public std::enable_shared_from_this<LargeWrite> {
     bool last_was_short_ = false;
     Geometry geometry_;
     std::uint64_t extent_end_ = 0;   // file offset behind geometry_'s last extent
-    LargeLane::Reservation room_;    // not used yet
+    LargeLane::Reservation room_;    // reserved, and not used yet
     std::uint64_t want_slices_ = 4;  // of the next reservation; doubles
     std::set<SegmentRef> pinned_;
     struct Unsynced {

@@ -8,6 +8,8 @@
 // the row of a segment. So one more row, the stamp, holds a checksum over the digests and the
 // segment rows, and reveals stale digests. It is used on the control loop, and during a start by
 // any one thread.
+//
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +35,7 @@ class PartitionSums {
     };
 
     PartitionSums();
-    // Before the first change.
+    // Loads the digests from the index. Call it before the first change.
     Result<void> load(const kv::Store& store, const std::map<std::uint32_t, SegmentRow>& segments);
     [[nodiscard]] bool are_known() const { return are_known_; }
     [[nodiscard]] std::uint64_t shards() const;
@@ -41,6 +43,7 @@ class PartitionSums {
     // Takes sums that were counted from the rows. The next batch stores them.
     void replace(std::vector<ShardSum> counted);
 
+    // add_to() adds the rows for `edit` to the batch. Call note_written() once that is written.
     void add_to(kv::Batch* batch, Edit* edit) const;
     void note_written(const Edit& edit);
 

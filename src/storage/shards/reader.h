@@ -18,7 +18,7 @@ struct SlicePlace {
     Kind kind = Kind::kSlice;
     bool operator==(const SlicePlace&) const = default;
 };
-// nullopt: the shard has no such slice.
+// Returns nullopt if the shard has no such slice.
 std::optional<SlicePlace> locate(const Row& row, std::uint32_t stripe);
 // Locates the commit record, which makes the shard exist.
 SlicePlace locate_commit_record(const Row& row);
@@ -44,7 +44,7 @@ runtime::Task<Result<SliceRead>> read_record(OpenFile file, std::shared_ptr<cons
 // logged), kIo, or kUnavailable if the file cannot be opened now.
 runtime::Task<Result<base::Buffer>> read_slice(Core* core, ShardId id, std::uint32_t stripe,
                                                ReadAhead ahead);
-// The same for the shard's commit record.
+// Like read_slice(), for the shard's commit record.
 runtime::Task<Result<base::Buffer>> read_commit_record(Core* core, ShardId id);
 
 }  // namespace hamster::shards

@@ -3,6 +3,8 @@
 // and otherwise deleted. It flushes the index first, so that a crash does not bring back rows that
 // point at reclaimed space; only a disk that is too full for the flush is reclaimed without it. It
 // runs on the control loop.
+//
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <vector>
@@ -21,29 +23,34 @@ class Reclaimer {
 
     explicit Reclaimer(Core* core) : core_(core) {}
 
-    // Ranges that a committed Change freed (their rows are written), or found by recovery.
+    // Queues ranges for hole punching: those that a committed `Change` has freed, or that recovery
+    // has found.
     void add(std::vector<Hole> holes);
     // Notes that a segment may have lost its last live record.
     void note_dead_segment() { dirty_ = true; }
     void note_removals(std::size_t shards) { removals_ += shards; }
     [[nodiscard]] bool has_work() const { return dirty_ || !holes_.empty(); }
     [[nodiscard]] std::uint64_t pending_bytes() const { return pending_bytes_; }
-    // One round: everything that is pending now.
+    // Reclaims everything that is pending now.
     runtime::Task<void> run();
     // Flushes the index. A failure is logged and returned.
     runtime::Task<Result<void>> flush();
 
-    // A dead small segment to put to use again; nullptr: none.
+    // Returns a dead small segment to reuse, or null if there is none.
     SegmentRef take_recyclable();
-    // Returns a segment whose recycling has failed. It will be deleted.
+    // Takes back a segment whose recycling has failed. It will be deleted.
     void give_back(SegmentRef segment);
 
   private:
     std::vector<SegmentRef> take_dead();
     runtime::Task<void> punch(std::vector<Hole> holes);
+    // Returns false if the file cannot be opened now.
     runtime::Task<bool> punch_segment(SegmentRef segment, const std::vector<Hole>* holes);
+    // For when the index cannot be flushed: recycles dead segments, or truncates them to their
+    // header.
     runtime::Task<void> empty(std::vector<SegmentRef> dead);
     runtime::Task<Result<void>> cut_down(SegmentRef segment);
+    // Recycles or deletes dead segments.
     runtime::Task<void> retire(std::vector<SegmentRef> dead);
     [[nodiscard]] bool is_recyclable(const Segment& segment) const;
 

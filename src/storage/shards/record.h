@@ -3,6 +3,9 @@
 // (segment, generation, offset) and the payload's hash, so stale, misdirected and damaged bytes all
 // fail verification. The functions are pure and thread-safe. The format is in
 // docs/formats/segments.md.
+//
+// A shard is identified by its blob (the stored bytes of one object or part) and its slot (its
+// position in the erasure code). A slice is a shard's piece of one stripe.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +45,7 @@ struct Header {
     std::uint8_t flags = 0;
     base::Slot slot;
     std::uint32_t segment = 0;
-    std::uint64_t generation = 0;  // the generation: random, and new each time the file is reused
+    std::uint64_t generation = 0;  // of the segment: random, and new each time the file is reused
     std::uint32_t offset = 0;      // of the record in its segment, bytes
     std::uint32_t length = 0;      // payload, bytes
     std::uint32_t stripe = 0;
@@ -55,7 +58,8 @@ struct Header {
 
 // Writes kHeaderBytes bytes.
 void encode_header(const Header& header, std::byte* out);
-// kCorrupt: not a header, or damaged. kUnsupported: intact, but from a newer version.
+// Fails with kCorrupt if the bytes are damaged or not a header, and with kUnsupported if the header
+// is intact but from a newer version.
 Result<Header> decode_header(base::Bytes bytes);
 
 std::uint64_t hash_payload(base::Bytes payload);
@@ -101,10 +105,11 @@ struct Geometry {
 inline constexpr std::size_t kMaxExtents = 8192;  // a seal must fit one slice
 
 void encode_geometry(std::string& out, const Geometry& geometry);
-// Consumes it from the front of `in`. kCorrupt.
+// Consumes a geometry from the front of `in`. Fails with kCorrupt if it is malformed.
 Result<Geometry> decode_geometry(std::string_view& in);
 
-// Little-endian base-128 integers. get_varint consumes; false at a malformed one.
+// Little-endian base-128 integers. get_varint() consumes one from `in`, and returns false if it is
+// malformed.
 void put_varint(std::string& out, std::uint64_t v);
 bool get_varint(std::string_view& in, std::uint64_t& v);
 

@@ -1,6 +1,7 @@
 // Iterates over the records of a small segment file (packed small shards), without the index. It
 // reads the file 1 MiB at a time, skips whatever does not verify (see scan.h), and treats
-// unreadable blocks as zeros. Recovery, compaction and the scrub use it, on the control loop.
+// unreadable blocks as zeros. Recovery, compaction and the scrub use it, on the control loop, the
+// node's one event loop for Raft and background work.
 #pragma once
 
 #include <optional>
@@ -17,15 +18,15 @@ class RecordIterator {
     static constexpr std::size_t kWindowBytes = 1 << 20;
     static_assert(kWindowBytes >= kMaxSpan + base::kBlock);
 
-    // From `from` to `to` (or the end of the file).
+    // Iterates from the file offset `from` to `to`, or to the end of the file.
     RecordIterator(FileCache* files, SegmentRef segment, std::uint64_t from, std::uint64_t to);
-    // The next record whose header verifies; its payload view lives until the next call. nullopt:
-    // the end. kIo, kUnavailable: the file cannot be opened.
+    // Returns the next record whose header verifies, or nullopt at the end. Its payload is valid
+    // until the next call. Fails with kIo or kUnavailable if the file cannot be opened.
     runtime::Task<Result<std::optional<ScanRecord>>> next();
     // Whether zeros follow the record that next() has just returned to the end of its block, and
     // were written so: they begin in a sector that has other bytes too.
     [[nodiscard]] bool is_padded() const;
-    // Met so far. They count as zeros.
+    // The unreadable blocks that were met so far.
     [[nodiscard]] const BadBlocks& bad_blocks() const { return bad_; }
 
   private:

@@ -6,6 +6,10 @@
 // dropping their rows would be irreversible. Unreadable sectors do not stop it (see
 // unread_ranges.h). It runs on the control loop before anything else of this store, so a step may
 // also run on the thread pool.
+//
+// A segment is an append-only file into which shards are packed. Its generation is the random
+// number that tells one use of the file from the next. A seal record completes a large shard
+// (record.h). The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <map>
@@ -25,7 +29,8 @@ namespace hamster::shards {
 class Recovery {
   public:
     Recovery(Core* core, Reclaimer* reclaimer) : core_(core), reclaimer_(reclaimer) {}
-    // kIo, kUnsupported (files of a newer version), kNoSpace, kInvalid (segments are missing).
+    // Fails with kInvalid if segments are missing, with kUnsupported if files are from a newer
+    // version, and with kIo or kNoSpace.
     runtime::Task<Result<void>> run();
 
   private:
@@ -34,9 +39,10 @@ class Recovery {
         RecordIterator window;
         std::uint64_t gap = 0;   // the end of the last record that was taken
         std::uint64_t seen = 0;  // and of the last one whose header verifies
-        // Held back until a later group proves that they were acknowledged.
+        // Records that are held back until a later group commit proves that they were acknowledged.
         std::vector<Header> doubtful = {};
     };
+    // The "mark" is the file kMarkFile (directory.h).
     runtime::Task<Result<void>> find_mark();
     runtime::Task<Result<void>> make_mark();
     runtime::Task<Result<void>> make_directory();
@@ -49,6 +55,7 @@ class Recovery {
     std::optional<std::uint64_t> generation_without_header(SegmentName name,
                                                            const SegmentHead& head);
     SegmentRef add_segment(SegmentName name, std::uint64_t generation, SegmentFileRef file);
+    // Whether the reclaimer has truncated the segment to its header since `row` was written.
     [[nodiscard]] bool is_retired(const Segment& segment, const SegmentRow& row) const;
     [[nodiscard]] Result<void> check_missing() const;
     Result<void> adopt_states();
@@ -58,9 +65,12 @@ class Recovery {
     runtime::Task<Result<void>> replay(SegmentRef segment, std::uint64_t from, std::uint64_t to);
     runtime::Task<Result<void>> replay_record(Change* change, Replay* state, ScanRecord record);
     Result<void> end_replay(const Replay& state, std::uint64_t to);
+    // Takes the generations that are unknown from the extents in a seal record. Returns false if
+    // the disk cannot read the block that would confirm one.
     runtime::Task<Result<bool>> learn_generations(std::string seal);
     runtime::Task<Result<void>> apply(Change* change, Header header, std::string seal);
     runtime::Task<Result<std::optional<Geometry>>> check_seal(Header header, std::string seal);
+    // Frees the space that no record uses in the unsealed segments, and seals them.
     runtime::Task<Result<void>> settle_all();
     runtime::Task<Result<void>> settle_small(SegmentRef segment);
     runtime::Task<Result<void>> settle_large(SegmentRef segment);

@@ -3,7 +3,7 @@
 // Whatever does not verify (padding, a torn tail, damage, data from before the file was recycled)
 // is skipped, and the scan resumes at the next header. A header counts only if it contains its own
 // address and the segment's random generation, so payload bytes and stale bytes are never taken for
-// records. The function is pure and thread-safe; `Window` does the I/O for it.
+// records. The function is pure and thread-safe; `RecordIterator` does the I/O for it.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ struct ScanRecord {
     bool payload_ok = false;  // false: torn or damaged
     std::uint64_t next = 0;   // file offset to go on at
 };
+// There is no record here; the scan resumes at the file offset `next`.
 struct ScanSkip {
     std::uint64_t next = 0;
 };
@@ -30,8 +31,8 @@ struct ScanMore {};
 
 using ScanStep = std::variant<ScanRecord, ScanSkip, ScanMore>;
 
-// One step at file offset `at`. `window` holds the file's bytes from `window_offset`;
-// `last` when it reaches the end of the file. at < window_offset + window.size().
+// Takes one step at file offset `at`, which must lie within `window`. That holds the file's bytes
+// from `window_offset` on, and `last` says that it reaches the end of the file.
 ScanStep scan_step(base::Bytes window, std::uint64_t window_offset, std::uint64_t at, bool last,
                    std::uint32_t segment, std::uint64_t generation);
 

@@ -3,6 +3,9 @@
 // header has the in-memory state of a segment, the table of all segments, and the functions that
 // create and recycle their files. Any loop may use a segment's identity and file, but its counters
 // belong to the control loop.
+//
+// A commit record makes a shard exist (index.h). The "lane" of a segment says whether it is small
+// or large. The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <algorithm>
@@ -31,31 +34,34 @@ struct Segment {
     const Lane lane;
     // Random, and new each time that the file is put to use, so that old records do not verify.
     const std::uint64_t generation;
-    const SegmentFileRef file;  // Files opens it
+    const SegmentFileRef file;  // `FileCache` opens it
 
     // Control loop only, from here on.
     // Set for the segment that is appended to, or will be next. It keeps the file open, so that a
     // write never fails for lack of a descriptor.
     OpenFile writing;
-    std::uint64_t end = kSegmentStart;  // of the records; if small, all are indexed
+    std::uint64_t end = kSegmentStart;  // offset after the records; if small, all are indexed
     std::uint64_t disk = 0;             // bytes allocated
     std::uint64_t live = 0;             // bytes of records the index points at
     std::uint64_t records = 0;          // number of shards whose commit record is here
+    // The highest Header::sequence of its records.
     std::uint64_t last_sequence = 0;
     std::uint64_t syncs_begun = 0;  // by Core::sync(), one at a time
     std::uint64_t syncs_ended = 0;
     std::optional<bool> is_sparse;  // from its header; nullopt until that is read
+    // The error of the failed write, if `poisoned`.
     Code poisoned_by = Code::kIo;
-    std::uint32_t pins = 0;  // unfinished writers with an extent here; unread_ranges.h
-    bool sealed = false;     // takes no new records; reserved extents are still filled
-    bool poisoned = false;   // a write failed: never written again
-    bool dying = false;      // has no live record, and awaits recycling or deletion
-    bool stuck = false;      // is damaged, so it is neither compacted nor recycled
+    // Pins are held by unfinished writers with an extent here, and by `UnreadRanges`.
+    std::uint32_t pins = 0;
+    bool sealed = false;    // takes no new records; reserved extents are still filled
+    bool poisoned = false;  // a write failed: never written again
+    bool dying = false;     // has no live record, and awaits recycling or deletion
+    bool stuck = false;     // is damaged, so it is neither compacted nor recycled
 };
 using SegmentRef = std::shared_ptr<Segment>;
 
-// Segments by id. find() from any loop; the rest on the control loop, which alone changes the map:
-// it may read it without the mutex.
+// The segments by id. Any loop may call find(). The rest is for the control loop, which alone
+// changes the map, and so may read it without the mutex.
 class SegmentTable {
   public:
     using Map = std::map<std::uint32_t, SegmentRef>;
@@ -123,14 +129,14 @@ runtime::Task<Result<SegmentRef>> recycle_segment(runtime::World* world, FileCac
 
 // What the beginning of a file says about it.
 struct SegmentHead {
-    // The intact copy of its own header; of two different ones the younger.
+    // The intact copy of the segment's header; of two different ones, the newer.
     std::optional<Header> header;
     // Set only without that, in a small segment: the header of the first record, which has the
     // generation too. Later records are not used, because a client's bytes could pose as one.
     std::optional<Header> first_record;
     bool has_bad_blocks = false;
 };
-// kUnsupported.
+// Fails with kUnsupported if the file is from a newer version.
 runtime::Task<Result<SegmentHead>> read_segment_head(runtime::File* file, SegmentName name);
 
 }  // namespace hamster::shards

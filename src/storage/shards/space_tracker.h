@@ -3,6 +3,9 @@
 // when the index cannot be written. It accepts shards again only with some margin, so that the
 // state does not flap. is_full() may be called from any thread, and the rest only on the control
 // loop.
+//
+// The reserve is the space kept free for metadata and deletes (reserved_space.h). The control loop
+// is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <atomic>
@@ -21,13 +24,13 @@ class SpaceTracker {
           slack_(options.small_segment_bytes + options.segment_bytes / 16) {}
 
     [[nodiscard]] bool is_full() const { return full_; }
-    // Full, or less than twice the reserve is free.
+    // Whether the store is full, or less than twice the reserve is free.
     [[nodiscard]] bool is_short() const { return full_ || is_near_reserve_; }
     // Queries the free space again if 100 ms have passed, or a MiB was written, since the last
     // time. `taken` is the size of the next write.
     void refresh(std::uint64_t taken = 0);
     void set_reserve(std::uint64_t bytes) { reserve_ = bytes; }
-    // The disk refused an allocation.
+    // Records that the disk has refused an allocation.
     void ran_out();
     // A preallocated segment has become reusable, so there is space without a new allocation.
     void gained();

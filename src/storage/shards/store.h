@@ -7,6 +7,11 @@
 // checksum and address. The index is derived data, and is rebuilt from the segments if it is lost
 // or stale. Any loop of the node may call the methods, unless they say otherwise. The formats are
 // in docs/formats/segments.md.
+//
+// A blob is the stored bytes of one object or part, and a partition is a placement group of blobs.
+// A disk is a directory that a node stores in, and a drive is the hardware below it. The control
+// loop is the node's one event loop for Raft and background work; `control` is its clock, disk,
+// network and random source.
 #pragma once
 
 #include <algorithm>
@@ -39,7 +44,7 @@ struct ShardId {
 
 // What becomes of a shard that is there already under the id of a new one.
 enum class Mode : std::uint8_t {
-    kNew,      // it stays: kAlreadyExists
+    kNew,      // it stays, and the write fails with kAlreadyExists
     kReplace,  // it is read until the new one is finished, which then takes its place in one step
 };
 
@@ -52,8 +57,8 @@ struct ReadAhead {
     bool neighbours = false;   // the shards that were written at about the same time
     bool operator==(const ReadAhead&) const = default;
 
-    // The hint for slice `at` of `count` that are read in order. The first slice of each `run`
-    // requests the rest of that run.
+    // The hint for slice `at` of `count` that are read in order, in batches of `run` slices. The
+    // first slice of each batch requests the rest of it.
     static ReadAhead in_runs(std::uint32_t at, std::uint32_t count, std::uint32_t run) {
         return {.slices = at % run == 0 ? std::min(run, count - at) - 1 : 0};
     }
@@ -69,14 +74,15 @@ struct Options {
     double compact_when_short_below =
         0.5;                          // the same for small shards on a disk that is nearly full
     std::uint64_t reserve_bytes = 0;  // free space kept for metadata and deletes; see kNoSpace
-    bool must_exist = false;          // open() refuses a place where no store was ever made
+    bool must_exist = false;          // open() refuses a directory where no store was ever made
     // Opens even if segments are missing, instead of failing with kInvalid. Their shards are
     // dropped from the index, so that they can be written again. It also gives up the ranges that
     // earlier starts could not read.
     bool accept_lost_segments = false;
     kv::Stalls* index_stalls = nullptr;  // this and scan_faults: see kv::Options
     kv::ScanFaults* scan_faults = nullptr;
-    // The stores of this node. Files and caches above are for all of them: each takes its share.
+    // The number of this node's stores. The limits on files and caches above are for all of them,
+    // and each takes its share.
     std::size_t stores = 1;
     // The disk of the segments is never written to. The IndexPlace must be on another disk, and
     // hold a copy of the index or nothing. New shards are refused with kIo; remove() only forgets
@@ -109,10 +115,10 @@ struct ShardInfo {
     std::uint64_t sealed_ms = 0;  // this machine's clock when it became durable
 };
 
-// What lies in one segment, in that order.
+// The shards of one segment, in the order in which they lie in its file.
 struct SegmentShards {
     std::uint32_t segment = 0;
-    std::uint32_t percent = 0;  // of the store's live bytes lie in segments before it
+    std::uint32_t percent = 0;  // the share of the store's live bytes in earlier segments
     // Of a large segment: the shards that begin in it. None of their slices was read.
     std::vector<ShardInfo> unread{};
     // Of a small segment, which was read.
@@ -121,7 +127,7 @@ struct SegmentShards {
     std::vector<ShardInfo> doubtful{};  // shards whose commit record here did not verify
 };
 
-// Of a blob whose shards have this size. It is the same for all slots.
+// Hashes a blob's id and the size of its shards, for `ShardSum`. It is the same for all slots.
 std::uint64_t hash_of_shards(const base::BlobId& blob, std::uint64_t bytes, std::uint32_t slices);
 
 // An order-independent digest of a set of shards with their sizes. Digests can be added and
@@ -133,7 +139,7 @@ struct ShardSum {
     std::uint64_t hash = 0;
 
     static ShardSum of(const ShardInfo& shard);
-    // One slot of so many blobs, whose hash_of_shards() add up to `hashes`.
+    // The digest of one slot's shards of `blobs` blobs, whose hash_of_shards() add up to `hashes`.
     static ShardSum of_slot(base::Slot slot, std::uint64_t blobs, std::uint64_t hashes);
 
     ShardSum& operator+=(const ShardSum& more) {
@@ -154,32 +160,36 @@ struct ShardSum {
 class Writer {
   public:
     virtual ~Writer() = default;
-    // Slices in stripe order. Returns before it is durable, with bounded data in flight.
-    // 1 <= size <= kSliceBytes; only the last slice of a shard may be smaller than the others.
+    // Appends the next slice, of 1 to kSliceBytes bytes. Only the last slice of a shard may be
+    // smaller than the others. It returns before the slice is durable, with bounded data in flight.
     virtual runtime::Task<Result<void>> append(base::Buffer slice) = 0;
-    // Every slice and the shard's end are durable and indexed. The writer is done.
+    // Returns when the whole shard is durable and indexed. The writer must not be used afterwards.
     virtual runtime::Task<Result<void>> finish() = 0;
 };
 
 class Store {
   public:
-    // kInvalid, before anything is changed: segments that hold shards are missing.
+    // Opens and recovers the store. Fails with kInvalid, before anything is changed, if segments
+    // that hold shards are missing.
     static runtime::Task<Result<std::unique_ptr<Store>>> open(runtime::World* control,
                                                               std::string dir, Options options,
                                                               base::Metrics* metrics,
                                                               IndexPlace index = {});
     virtual ~Store() = default;
 
-    // A shard of exactly one slice (small blobs): one shared sync. Durable and indexed on return.
-    // kAlreadyExists, kNoSpace (disk full, or inside the reserve), kIo.
+    // Stores a shard of exactly one slice, sharing an fsync with others. It is durable and indexed
+    // on return. Fails with kAlreadyExists, with kNoSpace if no more than the reserve is free, or
+    // with kIo.
     virtual runtime::Task<Result<void>> put(ShardId id, base::Buffer slice,
                                             Mode mode = Mode::kNew) = 0;
-    // `expected_bytes` (0: unknown) sizes its extents. kAlreadyExists may also come from finish().
+    // Begins a shard of several slices. `expected_bytes` (0 if unknown) says how much space to
+    // reserve. kAlreadyExists may also come from finish().
     virtual runtime::Task<Result<std::unique_ptr<Writer>>> create(ShardId id,
                                                                   std::uint64_t expected_bytes,
                                                                   Mode mode = Mode::kNew) = 0;
-    // One verified slice payload. kNotFound, kCorrupt (counted and logged), kIo. kUnavailable: its
-    // file cannot be opened now, which says nothing about the slice.
+    // Returns the verified payload of one slice. Fails with kNotFound, kCorrupt (counted and
+    // logged) or kIo. Fails with kUnavailable if its file cannot be opened now, which says nothing
+    // about the slice.
     virtual runtime::Task<Result<base::Buffer>> read(ShardId id, std::uint32_t stripe,
                                                      ReadAhead ahead = {}) = 0;
     // Reads and verifies the shard's commit record, which makes it exist. A scrub must check it
@@ -201,9 +211,9 @@ class Store {
                                                                std::size_t limit) = 0;
     virtual runtime::Task<Result<std::vector<std::optional<ShardInfo>>>> look_up_all(
         std::vector<ShardId> ids) = 0;
-    // In all slots, in the order of `blobs`.
+    // Returns the shards of these blobs in all slots, in the order of `blobs`.
     virtual runtime::Task<Result<std::vector<ShardInfo>>> shards_of(std::vector<BlobId> blobs) = 0;
-    // As find(), but kUnavailable where it would have to wait for the drive.
+    // Like find(), but fails with kUnavailable where it would have to wait for the drive.
     [[nodiscard]] virtual Result<std::optional<ShardInfo>> peek(ShardId id) const = 0;
     // Lists the first segment with a number of `from` or more, or returns nullopt. Small segments
     // count only below `small_below`. A pass from 0 visits each shard and seal record that exists
@@ -214,9 +224,9 @@ class Store {
     [[nodiscard]] virtual std::uint32_t next_segment() const = 0;
     // The digest of the partition's shards. It needs no I/O. Control loop only.
     [[nodiscard]] virtual ShardSum sum_of(std::uint16_t partition) const = 0;
-    // Options::stores has changed. Control loop.
+    // Changes Options::stores. Control loop only.
     virtual void share_among(std::size_t stores) = 0;
-    // Options::reserve_bytes has changed. Control loop.
+    // Changes Options::reserve_bytes. Control loop only.
     virtual void keep_free(std::uint64_t bytes) = 0;
     // Returns up to `limit` shards that recovery or compaction has found truncated, unreadable or
     // damaged, each once. The store does not know whether they are still needed. Control loop only.

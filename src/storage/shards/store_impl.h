@@ -2,6 +2,8 @@
 // write paths for small and large shards, the compactor and the reclaimer), and runs the background
 // housekeeping. Public methods switch to the control loop, except reads of the index and of slices,
 // which run on the caller's loop. It is private to this module.
+//
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <memory>
@@ -68,7 +70,7 @@ class StoreImpl final : public Store {
     runtime::Task<Result<void>> finish(std::shared_ptr<LargeWrite> write, Mode mode);
 
   private:
-    // The same on the control loop, inside the gate.
+    // The parts of the public methods that run on the control loop, inside Core::gate.
     runtime::Task<Result<void>> put_here(std::shared_ptr<Append> record);
     runtime::Task<Result<std::unique_ptr<Writer>>> create_here(ShardId id,
                                                                std::uint64_t expected_bytes,

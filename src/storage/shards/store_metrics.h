@@ -1,6 +1,7 @@
 // The metrics of one disk's shard store. It keeps the store's own totals for Store::stats(), and
-// adds them to the gauges that all stores of the node share. The control loop writes them, except
-// that any loop may count a corrupt slice. Any loop may read them.
+// adds them to the gauges that all stores of the node share. The control loop (the node's one event
+// loop for Raft and background work) writes them, except that any loop may count a corrupt slice.
+// Any loop may read them.
 #pragma once
 
 #include <atomic>
@@ -15,10 +16,11 @@ class StoreMetrics {
   public:
     explicit StoreMetrics(base::Metrics* metrics);
 
-    // Of one durable write of `records` records.
+    // Counts one durable write of `records` records.
     void wrote(std::uint64_t bytes, std::uint64_t micros, std::uint64_t records);
     void wrote_unsynced(std::uint64_t bytes) { written_.add(bytes); }
     void corrupt_slice();
+    // Counts a segment file that takes no more writes because one has failed.
     void poisoned_segment();
     void opened_segment() { opened_.add(); }  // one that was closed
     void set_open_segments(std::size_t n) { open_gauge_.set(static_cast<std::int64_t>(n)); }

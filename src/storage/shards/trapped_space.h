@@ -1,7 +1,8 @@
 // Finds large segment files in which hole punching has freed nothing. That happens on btrfs, which
 // frees a preallocated range only as a whole. Such segments come from older releases, or from a
 // copy from another kind of file system. Compaction then moves their shards into sparse segments.
-// It runs on the control loop, one call at a time.
+// It runs one call at a time on the control loop, the node's one event loop for Raft and background
+// work.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@ class TrappedSpace {
   public:
     explicit TrappedSpace(Core* core) : core_(core) {}
 
-    // The segment to rewrite now; nullptr: none.
+    // Returns the segment to rewrite now, or null if there is none.
     runtime::Task<SegmentRef> choose();
 
   private:

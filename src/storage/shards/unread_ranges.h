@@ -3,6 +3,8 @@
 // ranges are stored in the index, and each start reads them again. Until that succeeds, their files
 // are kept, and so is all data in the large segments that a seal record (the list of a large
 // shard's extents) in them could refer to. It is used on the control loop, during recovery.
+//
+// The control loop is the node's one event loop for Raft and background work.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +19,7 @@ struct UnreadRange {
     std::uint32_t from = 0;  // equal to `to`: the segment's generation could not be read
     std::uint32_t to = 0;
     std::uint64_t generation = 0;
-    std::uint32_t next_segment = 0;  // its seals name only segments with lower ids
+    std::uint32_t next_segment = 0;  // seal records in the range name only segments with lower ids
 };
 
 class UnreadRanges {
@@ -32,7 +34,7 @@ class UnreadRanges {
     // Call it after all replays. It forgets the earlier ranges, pins the segments that this start's
     // ranges protect, and unseals those that are no longer protected, so that recovery trims them.
     Result<void> conclude();
-    // Of this start, or of the one before.
+    // Whether this start or the one before has found an unreadable range.
     [[nodiscard]] bool has_any() const { return !earlier_.empty() || !found_.empty(); }
 
   private:
