@@ -1,7 +1,7 @@
-// One request to the IAM or STS API, evaluated against one view (a snapshot) of the metadata. Every
-// operation is a function that takes a Call: it reads the parameters, writes its XML result, and
-// plans at most one metadata command. If a concurrent change wins, the operation runs again on a
-// later view (change.h), so it must have no other effects.
+// One request to the IAM or STS API, evaluated against one view (a read snapshot) of the metadata.
+// Every operation is a function that takes a Call: it reads the parameters, writes its XML result,
+// and builds at most one metadata command, which it does not commit itself. If a concurrent change
+// wins, the operation runs again on a later view (change.h), so it must have no other effects.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +20,10 @@
 namespace hamster::iam {
 
 struct Call {
-    // All of them outlive it.
+    // All pointers must outlive the call.
     s3::Context* context;
     const s3::VerifiedQuery* query;
-    const s3::Identity* who;  // as of the view
+    const s3::Identity* who;  // the caller, as of the view
     const meta::View* view;
     const KeyMaker* keys;
     proto::Command* command;
@@ -38,7 +38,7 @@ struct Call {
     [[nodiscard]] Outcome<std::string> required(std::string_view name) const;
     [[nodiscard]] Outcome<std::uint64_t> number(std::string_view name, std::uint64_t least,
                                                 std::uint64_t most, std::uint64_t fallback) const;
-    // One of `values`; empty: it was not sent.
+    // Returns the parameter, which must be one of `values`, or an empty string if it was not sent.
     [[nodiscard]] Outcome<std::string> choice(std::string_view name,
                                               std::initializer_list<std::string_view> values) const;
     // Returns the values of the parameters NAME.member.1FIELD, NAME.member.2FIELD and so on.
@@ -57,6 +57,7 @@ struct Call {
     Outcome<std::vector<std::size_t>> page(const std::vector<std::string>& names);
 
     proto::ChangeAccess& change() const { return *command->mutable_change_access(); }
+    // Makes the command store `subject`.
     Outcome<> save() const {
         *change().mutable_put() = subject;
         return {};

@@ -3,6 +3,9 @@
 // rule that the plan has checked still holds when the command is applied. It also checks each
 // change for privilege escalation (privilege_escalation.h), and revokes stale grants to a reused
 // name (stale_grants.h). It runs on any event loop.
+//
+// A view is a read snapshot of the metadata, and `group` is its Raft group. To plan a change is to
+// build its command from a view, without committing it.
 #pragma once
 
 #include <functional>
@@ -13,7 +16,7 @@
 
 namespace hamster::iam {
 
-// Leaves the command empty if there is nothing to change.
+// Builds the command from the view. It leaves the command empty if there is nothing to change.
 using Plan = std::function<Outcome<>(const meta::View& view, proto::Command* command)>;
 
 // The plan runs on `pool`, so it may read all users and keys. With a null `pool` it runs on this

@@ -8,6 +8,8 @@
 
 namespace hamster::iam {
 
+// Serves CreateGroup and UpdateRoleDescription: saves the entity with the request's description,
+// and returns it.
 Outcome<> save_described(Call& call);
 Outcome<> create_user(Call& call);
 Outcome<> create_role(Call& call);
@@ -15,6 +17,7 @@ Outcome<> get_user(Call& call);
 Outcome<> list_entities(Call& call);
 Outcome<> rename_entity(Call& call);
 Outcome<> update_role(Call& call);
+// Serves UpdateAssumeRolePolicy.
 Outcome<> update_trust(Call& call);
 Outcome<> delete_entity(Call& call);
 

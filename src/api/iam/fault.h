@@ -41,7 +41,7 @@ struct Fault {
     // Implicit, so that TRY propagates the errors of lower modules.
     Fault(const s3::S3Error& error);
     Fault(const Error& error);
-    // For the command line.
+    // Converts the fault for the admin API and the command line.
     [[nodiscard]] Error as_error() const;
     // Call it when sending the fault to a client: a 500 response does not give its cause, so the
     // log must.
@@ -50,7 +50,7 @@ struct Fault {
     FaultCode code;
     std::string message;
     std::optional<Error> cause;  // never told to a client
-    // for the request trace; never sent to the client either
+    // For the request trace. It is never sent to the client either.
     std::shared_ptr<const s3::Reason> reason;
 };
 

@@ -15,9 +15,11 @@ inline constexpr std::size_t kMaxKeyDescriptionBytes = 1024;
 bool is_key_description(std::string_view text);
 
 bool is_key_name(std::string_view name);
-// Also checks that the cluster's format level supports key names.
+// Fails unless the name is valid, and the cluster's format level (what all nodes can read) supports
+// key names.
 Outcome<> check_key_name(const meta::View& view, std::string_view name);
-// Plans the command that renames the key. Fails with NoSuchEntity unless it is a long-term key.
+// Builds the command that renames the key, without committing it. Fails with NoSuchEntity unless it
+// is a long-term key.
 Outcome<> plan_key_name(const meta::View& view, std::string_view access_key_id,
                         std::string_view name, proto::Command* command);
 

@@ -18,7 +18,7 @@ struct KeyPair {
     std::string secret_access_key;  // 40 letters and digits
 };
 
-// Both pointees must outlive it.
+// Both pointers must outlive it.
 struct KeyMaker {
     crypto::KeySource* random;
     const crypto::SecretRing* secrets;
@@ -26,7 +26,8 @@ struct KeyMaker {
     [[nodiscard]] std::string new_id() const;  // of an entity
     [[nodiscard]] KeyPair long_term_pair() const;
     [[nodiscard]] KeyPair temporary_pair(std::uint64_t expires_ms) const;
-    // As it is stored: the secret is sealed under the present cluster secret.
+    // Returns the key as it is stored: its secret is encrypted ("sealed") under the current cluster
+    // secret, the key that all members share.
     [[nodiscard]] proto::Credential sealed(const KeyPair& pair, std::string_view user_id) const;
 };
 

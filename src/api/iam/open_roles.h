@@ -1,6 +1,7 @@
 // Finds "open" roles: those that everybody with an account at an OpenID Connect provider can
 // assume, because the trust policy has no condition that selects particular people. The admin
-// operations use it to point such roles out to the operator. It only reads a view of the metadata.
+// operations use it to point such roles out to the operator. It only reads a view, a read snapshot
+// of the metadata.
 #pragma once
 
 #include <string>

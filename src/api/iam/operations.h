@@ -15,7 +15,7 @@ namespace hamster::iam {
 enum class SubjectLookup : std::uint8_t {
     kNew,      // an entity that it creates
     kNamed,    // an existing entity that the request names
-    kCaller,   // the same, or the caller if the request names none
+    kCaller,   // like kNamed, or the caller if the request names none
     kKey,      // the user of an access key
     kAll,      // all of a kind
     kSession,  // none: a signed STS request
@@ -33,14 +33,14 @@ struct Operation {
     [[nodiscard]] bool is_of_sts() const {
         return about == SubjectLookup::kSession || about == SubjectLookup::kToken;
     }
-    // Of an operation of IAM.
+    // Whether the operation changes nothing. It is valid only for IAM, not for STS.
     [[nodiscard]] bool only_reads() const {
         return name.starts_with("Get") || name.starts_with("List");
     }
 };
 
 std::span<const Operation> all_operations();
-// Null: there is none.
+// Returns null if there is no such operation.
 const Operation* find_operation(std::string_view name);
 Outcome<> perform(const Operation& operation, Call& call);
 

@@ -14,7 +14,8 @@ namespace hamster::iam {
 // of any IAM operation, and a read accepts all.
 bool takes_parameter(const Operation& operation, std::string_view name);
 
-// Fails with NotImplemented or ValidationError.
+// Fails with NotImplemented or ValidationError if the operation does not take one of the
+// parameters.
 Outcome<> check_parameters(const Operation& operation, std::span<const s3::QueryParam> parameters);
 
 }  // namespace hamster::iam

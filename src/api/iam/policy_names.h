@@ -17,7 +17,8 @@ std::string policy_name_for_group(std::string_view group);
 // Whether policy_name_for_group() gives `name`, and has encoded something in it.
 bool is_encoded_policy_name(std::string_view name);
 
-// For a name that somebody has typed, which may be that of the group or the encoded one.
+// Returns the stored name for one that somebody has typed, which may be that of the group or the
+// encoded one.
 std::string stored_policy_name(std::string_view typed);
 
 // The reverse of stored_policy_name().

@@ -4,8 +4,8 @@
 // change could grant (escalation_analysis.h) with a lower bound of what the caller has
 // (docs/adr/0038).
 //
-// It only reads a view of the metadata, but may read all users and roles. So do not call it on an
-// event loop, unless the command only creates temporary credentials.
+// It only reads a view (a read snapshot) of the metadata, but may read all users and roles. So do
+// not call it on an event loop, unless the command only creates temporary credentials.
 #pragma once
 
 #include "iam/fault.h"
@@ -20,8 +20,8 @@ inline bool is_root_or_socket(const s3::Identity* by) {
     return by == nullptr || (by->rights == nullptr && by->is_root());
 }
 
-// Whether `by` has every admin action unconditionally. One of these actions leads to the cluster's
-// secret, and so to everything.
+// Whether `by` has every admin action unconditionally. One of these actions leads to the cluster
+// secret, the key that all members share, and so to everything.
 bool has_all_admin_actions(const s3::Identity* by);
 
 // Guards operations that give permanent access to all secrets, such as issuing a join token. Fails

@@ -30,10 +30,10 @@ struct ProviderHttpResponse {
 using Fetch = std::function<runtime::Task<Result<ProviderHttpResponse>>(runtime::World*,
                                                                         ProviderHttpRequest)>;
 
-// The body of a GET that was answered with 200. `fetch` outlives the task.
+// Returns the body of a GET, which must be answered with 200. `fetch` must outlive the task.
 runtime::Task<Result<std::string>> fetch_document(const Fetch* fetch, runtime::World* world,
                                                   std::string url);
-// OpenID Connect Discovery 1.0, section 4.
+// Returns the URL of the issuer's configuration (OpenID Connect Discovery 1.0, section 4).
 std::string configuration_url(const std::string& issuer);
 
 // Returns the provider that the token claims as its issuer. Fails with InvalidIdentityToken if that
@@ -47,6 +47,8 @@ class ProviderKeys {
     runtime::Task<Outcome<>> verify(const WebToken* token, Entity provider);
 
   private:
+    // The cached keys of one provider. `got` is the time of the last successful fetch, and `asked`
+    // that of the last attempt.
     struct Known {
         std::vector<crypto::JsonWebKey> keys;
         runtime::Time got;
@@ -60,7 +62,7 @@ class ProviderKeys {
 
     runtime::World* world_;
     Fetch fetch_;
-    std::map<std::string, Known> known_;  // by the id of the provider; nodes stay where they are
+    std::map<std::string, Known> known_;  // by the id of the provider; entries keep their address
 };
 
 }  // namespace hamster::iam

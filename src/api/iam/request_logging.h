@@ -23,7 +23,7 @@ std::string person_of(const WebToken& token);
 proto::Caller caller_of_query(const s3::VerifiedQuery& query, const Operation& operation,
                               const WebToken* token, const s3::Context& context, bool is_accepted);
 
-// `operation`: null if there is none of the name that the query asks for.
+// `operation` is null if the query names an unknown one.
 s3::QueryName name_of_query(const s3::VerifiedQuery& query, const Operation* operation);
 
 // Returns the line for the log of changes, or nullopt if the request gets none. `error_code` is

@@ -3,6 +3,9 @@
 // for both. The functions read a view of the metadata and edit entities in memory; they commit
 // nothing. The quotas follow AWS's:
 //   https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+//
+// A view is a read snapshot of the metadata. A "holder" is a user, group or role, which can have
+// policies.
 #pragma once
 
 #include <algorithm>
@@ -26,29 +29,29 @@ inline constexpr int kMaxPolicyVersions = 5;
 std::string word_of(Entity::Kind kind);
 
 bool has(const Texts& texts, std::string_view text);
-// False: it was not there.
+// Removes `text`. Returns false if it was not there.
 bool take_out(Texts* texts, std::string_view text);
 // Returns the index of the tag or inline policy with this name, ignoring case; -1 if there is none.
 int place_of(const Pairs& pairs, std::string_view name);
 void set_pair(Pairs* pairs, std::string_view name, std::string_view value);
 
-// ValidationError, as AWS words it.
+// Returns a ValidationError in AWS's wording, which says that `field` must meet `constraint`.
 std::unexpected<Fault> invalid(std::string_view field, std::string_view constraint);
 Outcome<> check_name(std::string_view field, std::string_view name, std::size_t most);
-// Of a managed policy, as it is stored (policy_names.h).
+// Checks the name of a managed policy, in its stored form (policy_names.h).
 Outcome<> check_policy_name(std::string_view name);
-// It has the form of an ARN; it need not name anything. A wrong length is a ValidationError, a
-// wrong form is `malformed`: IAM and STS differ in that.
+// Checks that `arn` has the form of an ARN; it need not name anything. A wrong length is a
+// ValidationError. A wrong form gives the code `malformed`, because IAM and STS differ in that.
 Outcome<> check_arn(std::string_view field, std::string_view arn, FaultCode malformed);
 // Checks that the entity's name and path are well-formed.
 Outcome<> check_names(const Entity& entity);
-// Also checks that no other entity has the name, and that the quota for its kind allows one more.
+// Checks that no other entity has the name, and that the quota for its kind allows one more.
 Outcome<> check_place(const meta::View& view, const Entity& entity);
 // The two parts of that check, for a caller that creates many entities and counts them itself.
 // `present` is the number of entities of this kind.
 Outcome<> check_name_is_free(const meta::View& view, const Entity& entity);
 Outcome<> check_entity_quota(Entity::Kind kind, std::size_t present);
-// In bytes without blanks, for all inline policies of a user, group or role together.
+// The limit for all inline policies of a user, group or role together, in bytes without whitespace.
 std::size_t inline_policy_quota(Entity::Kind kind);
 // Fails with LimitExceeded if the inline policies are too large together.
 Outcome<> check_inline_policies(const Entity& holder);
@@ -69,7 +72,7 @@ Outcome<> add_version(Entity* policy, std::string_view document, std::uint64_t n
 // Also sets the provider's name, which is the URL without its scheme.
 Outcome<> set_issuer(Entity* provider, std::string_view url);
 Outcome<> add_audience(Entity* provider, std::string_view audience);
-// DeleteConflict while another entity refers to it.
+// Fails with DeleteConflict while another entity refers to this one.
 Outcome<> check_unused(const meta::View& view, const Entity& entity);
 
 }  // namespace hamster::iam

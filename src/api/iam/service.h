@@ -30,7 +30,7 @@ class Service final : public s3::QueryService {
   private:
     struct Done {
         std::string body;
-        std::string new_access_key;  // only its id; empty: it made none
+        std::string new_access_key;  // the id of the key that the call created, if any
     };
     // Sets `token_out` if the call has a web token whose signature is good.
     runtime::Task<Outcome<Done>> run(const s3::VerifiedQuery* query, const Operation* operation,

@@ -2,6 +2,8 @@
 // policies and trust policies name principals by ARN, which contains only the path and the name. So
 // before a name is reused, such stale grants are rewritten to a principal id that nobody has
 // (docs/adr/0107). iam::change() does this for every change.
+//
+// A view is a read snapshot of the metadata, and `group` is its Raft group.
 #pragma once
 
 #include <functional>
@@ -22,7 +24,7 @@ namespace hamster::iam {
 // principals, so one that is newer than the index has no stale grants.
 class GrantIndex {
   public:
-    // It reads all buckets and roles: not for a loop.
+    // It reads all buckets and roles, so do not call it on an event loop.
     static Result<GrantIndex> of(const meta::View& view);
 
     // Both may return more names than necessary, but never too few.
@@ -38,13 +40,13 @@ class GrantIndex {
 // A user or role that is about to get a new ARN, by being created, renamed or moved.
 struct NewPrincipal {
     proto::Entity entity;
-    // Tells whether the policy of an StaleGrant::holder is meant for the new principal, and so
+    // Tells whether the policy of a StaleGrant::holder is meant for the new principal, and so
     // stays. It may be empty.
     std::function<bool(const std::string&)> is_spared{};
-    // Null: all policies are read.
+    // If it is null, all policies are read.
     const GrantIndex* index = nullptr;
 };
-// The user or role that the command makes, renames or moves. It reads a few rows.
+// Returns the user or role that the command creates, renames or moves, if any. It reads a few rows.
 Result<std::optional<NewPrincipal>> new_principal_in(const meta::View& view,
                                                      const proto::Command& command);
 
@@ -52,7 +54,7 @@ Result<std::optional<NewPrincipal>> new_principal_in(const meta::View& view,
 std::optional<std::string> without_grants_to(const proto::Entity& entity,
                                              const std::string& document, access::PolicyKind kind);
 
-// Does the same for each user and role that the policy names, and that no longer exists.
+// Revokes the grants in `document` to each user and role that no longer exists.
 Result<void> revoke_grants_to_deleted(const meta::View& view, access::PolicyKind kind,
                                       std::string* document);
 

@@ -28,7 +28,7 @@ struct WebToken {
     std::vector<std::string> audiences;
     double not_before_s = 0;
     double expires_s = 0;
-    s3::SentFacts claims;               // as claims_in() gives them
+    s3::SentFacts claims;               // name-value pairs, as claims_in() returns them
     std::set<std::string> text_claims;  // the names of those that are one value, and not in a list
     s3::SentFacts tags;                 // for the session
 };
