@@ -26,7 +26,7 @@ struct Flag {
     std::string_view help;
     std::string_view default_value;  // used when not given; empty: none
     bool required = false;
-    bool socket_only_error = false;  // refused with -endpoint
+    bool needs_socket = false;       // refused with -endpoint
     bool is_flag_only = false;       // can lose data: never from a variable or the file
     bool repeats = false;            // may be given several times; commas then join its values
     std::string_view choices = {};   // known values, which match in any case

@@ -175,7 +175,7 @@ std::string flag_usage(const Flag& flag) {
 std::string flag_meaning(const Flag& flag) {
     std::string note;
     if (flag.required) note = " (required)";
-    if (flag.socket_only_error) note = " (only with -data-dir)";
+    if (flag.needs_socket) note = " (only with -data-dir)";
     if (flag.is_flag_only) note = " (only as a flag)";
     if (!flag.default_value.empty()) note = fmt::format(" (default {})", flag.default_value);
     return fmt::format("{}{}", flag.help, note);

@@ -96,7 +96,7 @@ Result<Terminal> complete(const Verb& verb, Args& args, const Terminal& terminal
     TRY(args.check_required());
     if (find_flag(verb, kEndpoint.name) == nullptr) return configured;
     for (const Flag& flag : verb.flags) {
-        if (!flag.socket_only_error || !args.was_given(flag.name) || args.was_given("data-dir"))
+        if (!flag.needs_socket || !args.was_given(flag.name) || args.was_given("data-dir"))
             continue;
         return fail(Code::kInvalid,
                     fmt::format("-{} gives data up, so it does not work with -endpoint: run the "

@@ -264,7 +264,7 @@ constexpr Flag kMayShareDevice{
     .value = "",
     .help = "take it although it is on the device of another disk, or of the system",
     .default_value = "",
-    .socket_only_error = true};
+    .needs_socket = true};
 
 constexpr Flag kDiskListFlags[] = {
     kLocalNode,
@@ -315,7 +315,7 @@ constexpr Flag kDiskRemoveFlags[] = {
      .value = "",
      .help = "the disk never comes back: give up the data that only it has (asks first)",
      .default_value = "",
-     .socket_only_error = true},
+     .needs_socket = true},
     needing("lost", "-force goes with -lost: without it there is no question",
             {"force", "", "with -lost: do not ask", ""}),
     kJson};

@@ -207,7 +207,7 @@ constexpr Flag kRemoveFlags[] = {
      .value = "",
      .help = "the node never comes back: give up the data that only it has (asks first)",
      .default_value = "",
-     .socket_only_error = true},
+     .needs_socket = true},
     needing("lost", "-force goes with -lost: without it there is no question",
             {"force", "", "with -lost: do not ask", ""}),
     kJson};

@@ -145,7 +145,7 @@ constexpr Flag kRotateKeyFlags[] = {
      .value = "",
      .help = "the old master key is lost for good: go on without it, and delete nothing",
      .default_value = "",
-     .socket_only_error = true},
+     .needs_socket = true},
     kJson};
 constexpr std::string_view kRotateLongHelp =
     "Every encrypted object has a key of its own, which a master key protects. This command makes "

@@ -99,7 +99,7 @@ AttachedDiskPtr DiskQuorum::attached_disk_with(std::string_view key) const {
     return found == attached_disks_.end() ? nullptr : *found;
 }
 
-void DiskQuorum::attached_disk(AttachedDiskPtr attached_disk) {
+void DiskQuorum::attach(AttachedDiskPtr attached_disk) {
     detach(attached_disk->key);
     const auto place =
         std::ranges::upper_bound(attached_disks_, attached_disk->number, {}, &AttachedDisk::number);

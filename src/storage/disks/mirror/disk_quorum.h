@@ -54,7 +54,7 @@ class DiskQuorum {
     // Returns the open disk with this key, even if its drive has failed, or null.
     [[nodiscard]] AttachedDiskPtr attached_disk_with(std::string_view key) const;
     // Adds an open disk, replacing one with the same key.
-    void attached_disk(AttachedDiskPtr attached_disk);
+    void attach(AttachedDiskPtr attached_disk);
     void detach(std::string_view key);
     // Lowers the role of a disk that has missed a change. Nothing may be acknowledged until
     // settle() has returned.

@@ -225,7 +225,7 @@ Task<Result<void>> create_set(SetState* set, std::vector<ScannedPath> scanned_pa
         auto attached_disk = co_await attach_disk(drives[entry.number() - 1], entry, record);
         if (!attached_disk) co_return fail(attached_disk.error(), entry.path());
         if (entry.number() == 1) (*attached_disk)->role = Role::kMirror;
-        set->quorum.attached_disk(*attached_disk);
+        set->quorum.attach(*attached_disk);
     }
     set->quorum.resume(std::move(record));
     done = co_await set->quorum.change(nullptr);
@@ -249,7 +249,7 @@ Task<Result<void>> reattach(SetState* set, ScannedPath scanned, Entry entry) {
         set->absences[entry.key()] = {attached_disk.error().context, false};
         co_return std::unexpected(attached_disk.error());
     }
-    set->quorum.attached_disk(*attached_disk);
+    set->quorum.attach(*attached_disk);
     (void)co_await set->quorum.change(nullptr);  // it may take more disks; they come one by one
     if (!(*attached_disk)->works())
         co_return fail(Code::kIo, (*attached_disk)->drive->why_cut_off());
@@ -303,7 +303,7 @@ Task<Result<std::string>> add_disk(SetState* set, NewDisk disk) {
         *record->add_disks() = entry;
         record->set_last_number(entry.number());
         if (disk.allows_same_device) record->set_allows_same_device(true);
-        quorum.attached_disk(*attached_disk);
+        quorum.attach(*attached_disk);
     };
     done = co_await quorum.change(std::move(how));
     if (!done) quorum.detach(entry.key());

@@ -73,7 +73,7 @@ Task<Result<void>> start_unlabelled(SetState* set, std::vector<ScannedPath> scan
     record.add_mirrors(1);
     set->node = first.node;
     set->quorum.resume(std::move(record));
-    set->quorum.attached_disk(attached_disk);
+    set->quorum.attach(attached_disk);
     set->disk.place_store(attached_disk);
     co_return Result<void>{};
 }
@@ -187,7 +187,7 @@ Task<Result<std::vector<Present>>> attach_labelled(SetState* set,
             returned.empty() ? is_current_mirror(set->quorum.record(), entry, present.back().label)
                              : returned.contains(entry.number());
         if (is_current) (*attached_disk)->role = Role::kMirror;
-        set->quorum.attached_disk(*attached_disk);
+        set->quorum.attach(*attached_disk);
     }
     co_return present;
 }
