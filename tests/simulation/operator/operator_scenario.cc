@@ -11,6 +11,7 @@
 #include "operator/operator.h"
 #include "operator/writes.h"
 #include "plan.h"
+#include "wal/format.h"
 
 namespace hamster::simulation {
 
@@ -169,6 +170,29 @@ void OperatorRun::damage() {
     rack_.report.reached("damage.scrubbed");
 }
 
+// A log file that is reused keeps old bytes between the end of its groups and its last block.
+// Nothing reads them, so a scrub need not find damage there.
+bool lies_beyond_log(const FlippedBit& flipped) {
+    if (!flipped.path.ends_with(".wal")) return false;
+    const std::size_t damaged = flipped.bit / 8;
+    std::string intact = flipped.content;
+    intact[damaged] = static_cast<char>(intact[damaged] ^ (1 << (flipped.bit % 8)));
+    const base::Bytes bytes = base::as_bytes(intact);
+    if (bytes.size() < 2 * base::kBlock || damaged >= bytes.size() - base::kBlock) return false;
+    const auto header = wal::decode_file_header(bytes.first(base::kBlock));
+    if (!header) return false;
+    for (std::uint64_t at = base::kBlock; at <= damaged;) {
+        const auto group = wal::parse_group_header(bytes.subspan(at), header->seed(), at);
+        if (!group) {
+            const bool has_trailer =
+                wal::is_trailer(bytes.subspan(at, base::kBlock), header->seed(), at);
+            return !has_trailer || damaged >= at + base::kBlock;
+        }
+        at += group->padded();
+    }
+    return false;
+}
+
 // Damage that a scrub has passed over costs data only if the right disk dies next, which is rare.
 void OperatorRun::judge_scrub(const Site& site) {
     for (const FlippedBit& one : site.flipped) {
@@ -176,6 +200,10 @@ void OperatorRun::judge_scrub(const Site& site) {
         const std::string now = one.disk->volume->durable_content(one.path).value_or("");
         const std::size_t up_to_damage = one.bit / 8 + 1;
         if (!now.starts_with(one.content.substr(0, up_to_damage))) continue;
+        if (lies_beyond_log(one)) {
+            rack_.report.reached("damage.beyond-the-log");
+            continue;
+        }
         rack_.report.violation(
             "I23", fmt::format("the scrub has read everything, but {} on {} is still damaged",
                                one.path, one.disk->serial));
