@@ -117,8 +117,10 @@ bool Operator::holds(When condition, const Symptom& symptom) const {
         case When::kMostDisksBroken:
             return stays && 2 * std::ranges::count_if(symptom.host->bays, is_broken) >
                                 std::ssize(symptom.host->options.disks.paths);
-        case When::kNodeLost:
-            return site_.is_lost(*symptom.host);
+        case When::kNodeLost:  // a disk that can still be read is not lost
+            if (!holds(When::kDiskReadOnly, symptom)) return site_.is_lost(*symptom.host);
+            if (site_.is_lost(*symptom.host)) rack_.report.reached("advice.node-is-only-read-only");
+            return false;
         case When::kVotersLost:
             return stays && !site_.is_lost(*symptom.host);
         case When::kSideGivenUp: {
