@@ -200,6 +200,11 @@ void OperatorRun::judge_scrub(const Site& site) {
         const std::string now = one.disk->volume->durable_content(one.path).value_or("");
         const std::size_t up_to_damage = one.bit / 8 + 1;
         if (!now.starts_with(one.content.substr(0, up_to_damage))) continue;
+        // The removal of an old checkpoint is not synced, so its durable content may remain.
+        if (one.disk->volume->size_of(one.path) == 0) {
+            rack_.report.reached("damage.in-a-removed-file");
+            continue;
+        }
         if (lies_beyond_log(one)) {
             rack_.report.reached("damage.beyond-the-log");
             continue;
