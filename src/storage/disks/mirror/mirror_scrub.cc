@@ -69,7 +69,7 @@ Task<Result<void>> MirrorScrub::scrub_labels(ScrubFindings* found) {
     }
     Result<void> done;
     if (!damaged.empty()) done = co_await quorum_->change(nullptr);
-    // The two `Tally` blocks are written alternately, so this renews both.
+    // The two `MirrorState` blocks are written alternately, so this renews both.
     co_await fan_->enter();
     if (done) done = co_await fan_->count();
     if (done) done = co_await fan_->count();
