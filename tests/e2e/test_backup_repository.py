@@ -26,7 +26,7 @@ from every_kind import ask
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
 from import_command import s3_of
 from other_stores import versions_in
-from s3_client import Client
+from test_without_role import assume, client, outcome
 
 
 @pytest.fixture
@@ -200,32 +200,40 @@ def test_a_copy_of_a_bucket_denies_what_the_original_did(node, place):
     place.add_to(node)
     back_up(node)
     assert place.restore(node, "-bucket", "photos", "-into", "again").returncode == 0
-    kept, _ = json.loads(s3.get_bucket_policy(Bucket="again")["Policy"])["Statement"]
+    kept, _, _ = json.loads(s3.get_bucket_policy(Bucket="again")["Policy"])["Statement"]
     assert (kept["Effect"], kept["Resource"]) == ("Deny", ["arn:aws:s3:::again/closed"])
     statuses = [node.client().request("GET", f"/again/{key}")[0] for key in ("open", "closed")]
     assert statuses == [200, 403]
 
 
-def test_a_copy_of_a_bucket_is_closed_to_a_user_who_is_denied_the_original(node, place, tmp_path):
+@pytest.mark.parametrize("who", ["a user", "the owner", "a session of root"])
+def test_a_copy_of_a_bucket_is_closed_to_whoever_is_denied_the_original(node, place, who):
     statements = [
         {"Effect": "Allow", "Action": "s3:*", "Resource": "*"},
-        {"Effect": "Deny", "Action": "s3:*", "Resource": "arn:aws:s3:::photos/*"},
+        {"Effect": "Deny", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::photos/*"},
     ]
-    (tmp_path / "policy.json").write_text(json.dumps({"Statement": statements}))
-    made = node.json("user", "create", "intern")
-    node.json("policy", "create", "all-but-photos", tmp_path / "policy.json")
-    node.json("policy", "attach", "intern", "all-but-photos")
-    intern = Client(node.port, made["access_key_id"], made["secret_access_key"])
+    policy = json.dumps({"Statement": statements})
+    if who == "a session of root":
+        keys = assume(node, Policy=policy)
+    else:
+        made = node.json("user", "create", "intern")
+        keys = made["access_key_id"], made["secret_access_key"]
+        iam = client(node, "iam")
+        iam.put_user_policy(UserName="intern", PolicyName="all-but-photos", PolicyDocument=policy)
+    denied = client(node, "s3", keys)
+    if who == "the owner":
+        s3_of(node).delete_bucket(Bucket="photos")
+        denied.create_bucket(Bucket="photos")
     put(node, "cat")
     place.add_to(node)
     back_up(node)
     run = place.restore(node, "-bucket", "photos", "-into", "again")
     assert run.returncode == 0 and "Only root can use the bucket again" in run.stdout + run.stderr
-    assert intern.request("GET", "/again/cat")[0] == 403
-    assert intern.request("DELETE", "/again", {"policy": ""})[0] == 403
+    assert outcome(denied.get_object, Bucket="again", Key="cat") == "AccessDenied"
+    assert outcome(denied.delete_bucket_policy, Bucket="again") == "AccessDenied"
     assert node.client().request("GET", "/again/cat")[0] == 200
     s3_of(node).delete_bucket_policy(Bucket="again")
-    assert intern.request("GET", "/again/cat")[0] == 200
+    assert outcome(denied.get_object, Bucket="again", Key="cat") == "done"
 
 
 def test_a_restore_of_a_part_overwrites_nothing(node, place):

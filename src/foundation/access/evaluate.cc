@@ -163,13 +163,15 @@ Found search_resource(const EvaluationState& state) {
 
 // "The root principal in a bucket owner's account can perform the GetBucketPolicy, PutBucketPolicy,
 // and DeleteBucketPolicy API actions, even if their bucket policy explicitly denies" it: AWS,
-// PutBucketPolicy.
+// PutBucketPolicy. AWS has no sessions of root with a policy. They get no such exception, because
+// they could remove the Deny that keeps them out of a bucket (see root_only.h).
 bool keeps_bucket_policy(const EvaluationRequest& question) {
     constexpr auto kKept = std::to_array<std::string_view>(
         {"s3:GetBucketPolicy", "s3:PutBucketPolicy", "s3:DeleteBucketPolicy"});
-    return question.who.kind == Caller::Kind::kRoot && std::ranges::any_of(kKept, [&](auto name) {
-               return base::same_ignoring_case(name, question.action);
-           });
+    if (question.who.kind != Caller::Kind::kRoot || !question.session_policies.empty())
+        return false;
+    return std::ranges::any_of(
+        kKept, [&](auto name) { return base::same_ignoring_case(name, question.action); });
 }
 
 Decision decision(bool allowed, By by, Place place = {}, const Policy* policy = nullptr) {

@@ -1,5 +1,6 @@
 #include "node/history/restorer.h"
 
+#include "access/root_only.h"
 #include "meta/schema/origin.h"
 
 namespace hamster::node {
@@ -13,16 +14,6 @@ namespace {
 constexpr int kMostLayoutChanges = 5;  // while one body is committed
 
 std::string root_as_owner() { return std::string(base::UserId{}.view()); }
-
-// Without this policy, a user who may read all buckets but the original one could read the recovery
-// bucket.
-std::string policy_for_root_only(std::string_view bucket) {
-    return fmt::format(
-        R"({{"Version":"2012-10-17","Statement":[{{"Effect":"Deny","Principal":"*",)"
-        R"("Action":"s3:*","Resource":["arn:aws:s3:::{0}","arn:aws:s3:::{0}/*"],)"
-        R"("Condition":{{"StringNotEquals":{{"aws:PrincipalType":"Account"}}}}}}]}})",
-        bucket);
-}
 
 Result<void> outcome_of(const Answer& answer) {
     if (answer.status() == Answer::OK || answer.status() == Answer::ALREADY_THERE) return {};
@@ -115,18 +106,22 @@ Task<Result<proto::Bucket>> HistoryRestorer::recovery_bucket(proto::Bucket of) {
     const auto id = base::BucketId::from_bytes(bucket->bucket_id()).value_or(base::BucketId{});
     CO_TRY_ASSIGN(const auto policy,
                   node_->metadata->here().setting(id, proto::BucketSetting::kPolicy));
-    if (bucket->owner() != root_as_owner() ||
-        (policy && policy->policy().document() != policy_for_root_only(name))) {
+    const std::string closed = access::root_only_policy(name);
+    const bool is_closed = policy && policy->policy().document() == closed;
+    const bool has_foreign_policy =
+        policy && !is_closed &&
+        policy->policy().document() != access::former_root_only_policy(name);
+    if (bucket->owner() != root_as_owner() || has_foreign_policy) {
         co_return fail(
             Code::kPrecondition,
             name + " must belong to root, and have no policy of yours: others could read it");
     }
-    if (policy) co_return bucket;
+    if (is_closed) co_return bucket;
     Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
     put.set_bucket_id(bucket->bucket_id());
     put.set_kind(proto::BucketSetting::kPolicy);
-    put.mutable_setting()->mutable_policy()->set_document(policy_for_root_only(name));
+    put.mutable_setting()->mutable_policy()->set_document(closed);
     CO_TRY(co_await commit(std::move(command)));
     co_return bucket;
 }

@@ -371,8 +371,9 @@ inline Answer evaluate(const Case& asked) {
     if (asked.resource_policy) resource = opinion_of({*asked.resource_policy}, asked);
     const bool is_root = asked.who.kind == Caller::Kind::kRoot;
     const std::string action = small(asked.action);
-    if (is_root && (action == "s3:getbucketpolicy" || action == "s3:putbucketpolicy" ||
-                    action == "s3:deletebucketpolicy")) {
+    if (is_root && asked.session.empty() &&
+        (action == "s3:getbucketpolicy" || action == "s3:putbucketpolicy" ||
+         action == "s3:deletebucketpolicy")) {
         resource.denies = false;
     }
     if (identity.denies || session.denies || key.denies || resource.denies) {

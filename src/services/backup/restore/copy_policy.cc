@@ -7,6 +7,8 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "access/root_only.h"
+
 namespace hamster::backup {
 
 namespace {
@@ -33,18 +35,6 @@ void rename_policy_resources(boost::json::value* resources, std::string_view to)
     }
 }
 
-boost::json::value denial_to_all_but_root(std::string_view bucket) {
-    const std::string arn = fmt::format("arn:aws:s3:::{}", bucket);
-    boost::json::object statement;
-    statement["Effect"] = "Deny";
-    statement["Principal"] = "*";
-    statement["Action"] = "s3:*";
-    statement["Resource"] = boost::json::array{arn, arn + "/*"};
-    statement["Condition"].emplace_object()["StringNotEquals"].emplace_object().emplace(
-        "aws:PrincipalType", "Account");
-    return statement;
-}
-
 }  // namespace
 
 std::string policy_for_copy(std::string_view original, std::string_view to) {
@@ -64,7 +54,11 @@ std::string policy_for_copy(std::string_view original, std::string_view to) {
         }
         denials.push_back(std::move(statement));
     }
-    denials.push_back(denial_to_all_but_root(to));
+    boost::json::value closed = boost::json::parse(access::root_only_policy(to), error);
+    if (boost::json::value* const added = closed.find_pointer("/Statement", error)) {
+        for (boost::json::value& denial : as_policy_list(added))
+            denials.push_back(std::move(denial));
+    }
     *statements = std::move(denials);
     return boost::json::serialize(policy);
 }

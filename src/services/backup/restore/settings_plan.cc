@@ -264,11 +264,14 @@ class Planner {
 
     // Removes what belongs to the old place, or names the bucket as it was called there.
     DescribedBucket adapted(DescribedBucket bucket) {
+        const std::string root(base::UserId{}.view());
         if (is_renamed()) {
             BucketSetting closed;
             closed.mutable_policy()->set_document(policy_for_copy(
                 setting_in(bucket, BucketSetting::kPolicy).policy().document(), bucket.name()));
             sites::set_setting(&bucket, BucketSetting::kPolicy, closed);
+            // An owner could remove that policy.
+            bucket.set_owner(root);
         }
         for (const meta::BucketSettingRow& row : meta::bucket_settings()) {
             const bool stays_behind = row.at_second_site == meta::AtSecondSite::kNotCopied;
@@ -277,7 +280,6 @@ class Planner {
             plan_.notes.push_back(fmt::format("The setting `{}` of the bucket {} is not restored.",
                                               row.name, bucket.name()));
         }
-        const std::string root(base::UserId{}.view());
         if (bucket.owner() != root && !plan_.target.entities.contains(bucket.owner())) {
             bucket.set_owner(root);
             plan_.notes.push_back(fmt::format(
