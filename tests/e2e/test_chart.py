@@ -294,6 +294,14 @@ def test_the_keys_outlive_upgrades_and_the_release_and_shrinking_is_refused(api)
     assert run.returncode != 0 and "say shrinkTo=3" in run.stderr, run.stderr
     assert api.get(namespace, "statefulset", NAME)["spec"]["replicas"] == 4
 
+    for _ in range(2):
+        installed(api, namespace, replicas=5, shrinkTo=4, **same)
+    run = install(api, namespace, replicas=4, shrinkTo=4, **same)
+    assert run.returncode != 0 and "left over from an earlier shrink" in run.stderr, run.stderr
+    installed(api, namespace, replicas=5, shrinkTo=0, **same)
+    installed(api, namespace, replicas=5, shrinkTo=4, **same)
+    installed(api, namespace, replicas=4, shrinkTo=4, **same)
+
     assert api.helm("uninstall", RELEASE, "-n", namespace).returncode == 0
     installed(api, namespace, replicas=4, **same)
     assert api.get(namespace, "secret", NAME)["data"] == keys

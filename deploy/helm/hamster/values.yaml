@@ -12,7 +12,7 @@ image:
 # The number of nodes: 1, or 3 and more. It may grow at any time.
 replicas: 3
 # Fewer replicas than now are refused unless this is the same number. First drain and remove the
-# nodes that go: else their data is cut off.
+# nodes that go: else their data is cut off. A value that stays set confirms only one shrink.
 shrinkTo: null
 
 # Kubernetes lets none of these change after the installation. The manual says how to enlarge volumes,

@@ -64,3 +64,11 @@ labels:
 {{ $name }} = {{ if kindIs "float64" $value }}{{ int64 $value }}{{ else }}{{ squote $value }}{{ end }}
 {{- end -}}
 {{- end }}
+
+{{- /* Not empty if the running StatefulSet has already had `shrinkTo` replicas with this value set.
+       Helm keeps values from one upgrade to the next, but the value confirms only one shrink. */ -}}
+{{- define "hamster.isShrinkToUsed" -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "hamster.name" .) -}}
+{{- $used := int (dig "metadata" "annotations" "hamster/used-shrink-to" "0" $running) -}}
+{{- if and $used (eq $used (int .Values.shrinkTo)) }}true{{ end -}}
+{{- end -}}

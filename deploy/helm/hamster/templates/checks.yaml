@@ -9,6 +9,9 @@
 {{- if and (lt $replicas (int .spec.replicas)) (ne $replicas (int $.Values.shrinkTo)) -}}
 {{- fail (printf "%d replicas run, and %d would cut off the data on the others. If you have drained and removed these nodes, say shrinkTo=%d. See docs/guides/kubernetes.md#shrink" (int .spec.replicas) $replicas $replicas) -}}
 {{- end -}}
+{{- if and (lt $replicas (int .spec.replicas)) (include "hamster.isShrinkToUsed" $) -}}
+{{- fail (printf "shrinkTo=%d is left over from an earlier shrink, and does not confirm this one. If you have drained and removed the other nodes, upgrade once with shrinkTo=0, and then repeat this upgrade. See docs/guides/kubernetes.md#shrink" $replicas) -}}
+{{- end -}}
 {{- end -}}
 
 {{- if and .Values.console.expose (not (or .Values.tls.existingSecret .Values.trustedProxies .Values.console.allowHttp)) -}}

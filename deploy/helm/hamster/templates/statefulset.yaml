@@ -8,6 +8,10 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   {{- include "hamster.metadata" . | nindent 2 }}
+  {{- if or (eq (int .Values.shrinkTo) (int .Values.replicas)) (include "hamster.isShrinkToUsed" .) }}
+  annotations:
+    hamster/used-shrink-to: {{ int .Values.shrinkTo | quote }}
+  {{- end }}
 spec:
   replicas: {{ int .Values.replicas }}
   serviceName: {{ $name }}-nodes
