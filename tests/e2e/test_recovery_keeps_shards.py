@@ -233,6 +233,31 @@ def test_what_the_old_majority_wrote_meanwhile_is_not_given_up(tmp_path):
 
 
 @pytest.mark.full
+def test_two_of_three_that_rejoin_report_no_damage_and_the_third_recovers_all(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        *hasty, third = cluster.nodes
+        stored = fill(third, "before", 4)
+        all_there(third, stored)
+        for node in hasty:
+            node.stop()
+        for node in hasty:
+            recovered(node, "-rejoin")
+            node.start(wait=False)
+        wait_for("its status", lambda: "has its shards but no metadata" in said_by(hasty[0]))
+        assert "metadata_damaged" not in said_by(hasty[0])
+
+        third.stop()
+        recovered(third)
+        third.start()
+        cluster.wait_voters(3, of=third)
+        all_there(hasty[0], stored)
+
+
+def said_by(node):
+    return node.verb("status").stdout
+
+
+@pytest.mark.full
 @pytest.mark.parametrize("starts_between", [False, True])
 def test_a_newer_backup_can_follow_an_older_one(tmp_path, starts_between):
     with Cluster(tmp_path / "nodes", size=1) as cluster:

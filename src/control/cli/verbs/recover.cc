@@ -202,8 +202,9 @@ runtime::Task<Result<int>> rejoin(runtime::World* world, RecoverRequest request,
     CO_TRY(co_await node::check_rejoin(world));
     const std::string question =
         "This node sets its metadata aside, in meta/set-aside-N/. At its next start it gets the "
-        "metadata of the others.\nIts shards stay. Do this only if other nodes have the metadata "
-        "that is to count.\n";
+        "metadata of the others.\nIts shards stay. Do this only if the others can elect a leader "
+        "without this node.\nOtherwise the cluster stays down until you run `hamster recover` on a "
+        "node that still has its metadata.\n";
     if (!is_confirmed_by_operator(request, question, terminal)) co_return kExitFailed;
     auto done = co_await node::rejoin(world);
     log_recovery("Rejoin", request, done, *terminal);

@@ -160,7 +160,7 @@ Result<bool> View::knows_blob(const base::BlobId& id) const {
 
 Result<proto::ClusterInfo> View::cluster() const {
     TRY_ASSIGN(auto info, load<proto::ClusterInfo>(*snapshot_, system_row("cluster")));
-    if (!info) return fail(Code::kNotFound, "the cluster is not founded");
+    if (!info) return fail(Code::kNotFound, "this node has no metadata yet");
     return *info;
 }
 

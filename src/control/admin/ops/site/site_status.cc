@@ -14,8 +14,11 @@ namespace hamster::admin {
 namespace {
 
 Result<SiteStatus> with_site_addresses(const meta::View& view, SiteStatus status) {
-    TRY_ASSIGN(const proto::ClusterInfo cluster, view.cluster());
-    status.cluster = base::hex_encode(base::as_bytes(cluster.cluster_id()));
+    const auto cluster = view.cluster();
+    // A node that waits for the metadata of the others has no rows, which is no damage.
+    if (!cluster && cluster.error().code == Code::kNotFound) return status;
+    TRY(cluster);
+    status.cluster = base::hex_encode(base::as_bytes(cluster->cluster_id()));
     TRY_ASSIGN(const auto remote, meta::remote_named(view, meta::kSiteRemote));
     if (!remote) return status;
     status.peer_url = remote->url();
