@@ -80,3 +80,16 @@ def alarms_of(node):
 def expire_after(s3, bucket, days):
     rule = {"ID": "old", "Status": "Enabled", "Filter": {}, "Expiration": {"Days": days}}
     s3.put_bucket_lifecycle_configuration(Bucket=bucket, LifecycleConfiguration={"Rules": [rule]})
+
+
+def verify_after_rollback(first):
+    """What the first site asks for when the second has gone back to older metadata."""
+
+    def is_verified():
+        status = wait_site(first)
+        if any("may serve other versions" in reason for reason in status["reasons"]):
+            asked.append(first.verb("site", "verify").returncode)
+        return asked and (status["ready"] or status["nothing_missing"])
+
+    asked = []
+    wait_for(lambda: wait_site(first), is_verified)

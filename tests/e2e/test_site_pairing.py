@@ -11,7 +11,15 @@ import pytest
 from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import Hamster, wait_for
-from paired_sites import client_at, pair_sites, paired_sites, site_call, versioned_bucket, wait_site
+from paired_sites import (
+    client_at,
+    pair_sites,
+    paired_sites,
+    site_call,
+    verify_after_rollback,
+    versioned_bucket,
+    wait_site,
+)
 
 from cluster import Cluster
 
@@ -191,6 +199,18 @@ def test_only_who_may_do_everything_pairs_and_its_parts_stay():
         wait_site(first, ended=True, read_only=False)
 
 
+@pytest.mark.parametrize("end", ["unpair", "promote"])
+def test_no_bucket_is_said_to_take_replicas_after_the_pairing(end):
+    with Hamster() as first, Hamster() as second:
+        versioned_bucket(client_at(first), "records")
+        site_call(second, "pair", token=site_call(first, "pair", url=second.endpoint)["token"])
+        wait_site(first, ready=True)
+        (receiving,) = second.json("replication", "status")["receiving"]
+        assert receiving["bucket"] == "records"
+        site_call(second, end, **({"agreed": True} if end == "promote" else {}))
+        assert second.json("replication", "status")["receiving"] == []
+
+
 def test_old_messages_and_old_answers_change_nothing():
     with Hamster() as first, Hamster() as second, proxy_to(second) as proxy:
         ada = first.json("user", "create", "ada")
@@ -227,6 +247,7 @@ def test_a_second_site_that_went_back_or_was_wiped_gets_everything():
         ada = first.json("user", "create", "ada")
         wait_site(first, ready=True)
         go_back(second)
+        verify_after_rollback(first)
         wait_site(first, ready=True)
         assert keys_at(second) == ["a"]
         client_at(second, ada).list_buckets()

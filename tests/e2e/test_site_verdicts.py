@@ -14,11 +14,13 @@ from paired_sites import (
     paired_sites,
     said,
     site_call,
+    verify_after_rollback,
     versioned_bucket,
     wait_site,
 )
 from stand_ins import certificate
 from test_replication_equal import lose_segments
+from test_site_pairing import back_up, go_back
 from test_site_versions import K, listing
 
 
@@ -78,8 +80,27 @@ def test_a_second_site_that_went_back_to_a_snapshot(sites, tmp_path):
     shutil.move(tmp_path / "snapshot", second.data_dir)
     second.start()
     site_call(first, "hand-over")
+    verify_after_rollback(first)
     wait_site(first, nothing_missing=True)
     assert listing(second) == listing(first)
+
+
+def test_a_second_site_that_went_back_serves_no_deleted_object_as_ready(sites):
+    first, second = sites
+    s3 = client_at(first)
+    (version,) = (one["VersionId"] for one in listing(first))
+    back_up(second)
+    marker = s3.delete_object(**K)["VersionId"]
+    wait_site(first, ready=True)
+    for gone in version, marker:
+        s3.delete_object(**K, VersionId=gone)
+    wait_site(first, ready=True)
+    go_back(second)
+    wait_reason(first, "may serve other versions")
+    said(first, "site verify -uncover", 1)
+    wait_for("equal sites", lambda: first.verb("site", "verify").returncode == 0)
+    wait_site(first, ready=True)
+    assert second.client().request("GET", "/{Bucket}/{Key}".format(**K))[0] == 404
 
 
 def test_replication_goes_on_after_the_second_site_went_back_by_one_version(sites, tmp_path):

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/reached.h"
 #include "meta/schema/level.h"
 #include "meta/view/links.h"
 #include "meta/view/site_settings.h"
@@ -21,6 +22,15 @@ std::uint64_t last_alteration_ms(const proto::SiteRemainder& second) {
 bool can_add_doubts(const transfer::Context& context) {
     const auto level = context.metadata->here().level();
     return level && level->level() >= meta::kAccountsForReplicasFrom;
+}
+
+runtime::Task<Result<void>> add_doubt(meta::Group* metadata, std::uint64_t link) {
+    proto::Command command;
+    command.mutable_note_comparison()->set_link(link);
+    command.mutable_note_comparison()->set_adds_doubt(true);
+    // The command is refused only if the link was deleted.
+    CO_TRY(co_await metadata->propose(std::move(command)));
+    co_return Result<void>{};
 }
 
 }  // namespace
@@ -52,13 +62,20 @@ runtime::Task<Result<void>> doubt_altered_links(const transfer::Context* context
         CO_TRY_ASSIGN(const auto origin,
                       meta::origin_of_bucket(metadata->here(), link.bucket_id()));
         if (!may_be_newly_altered(*report, origin)) continue;
-        proto::Command command;
-        command.mutable_note_comparison()->set_link(link.number());
-        command.mutable_note_comparison()->set_adds_doubt(true);
-        CO_TRY(co_await metadata->propose(
-            std::move(command)));  // refused only if the link was deleted
+        CO_TRY(co_await add_doubt(metadata, link.number()));
     }
     report->set_doubted_to_ms(last_alteration_ms(report->second()));
+    co_return Result<void>{};
+}
+
+runtime::Task<Result<void>> doubt_all_links(const transfer::Context* context) {
+    if (!can_add_doubts(*context)) co_return Result<void>{};
+    base::reached("transfer.second-site-went-back");
+    CO_TRY_ASSIGN(const auto links, meta::all_links(context->metadata->here()));
+    for (const proto::Link& link : links) {
+        if (link.pairing() == 0) continue;
+        CO_TRY(co_await add_doubt(context->metadata, link.number()));
+    }
     co_return Result<void>{};
 }
 

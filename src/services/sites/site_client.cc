@@ -84,6 +84,7 @@ Task<Result<SiteClient::Again>> SiteClient::handle_response(PairingStatus here,
         co_return again;
     }
     if (take_turn(answer, &here.report)) {
+        CO_TRY(co_await doubt_all_links(context_));
         CO_TRY(co_await note(&here));
         co_return Again::kNow;
     }
@@ -132,6 +133,9 @@ Task<Result<SiteClient::Again>> SiteClient::handle_accepted(PairingStatus here,
     report.set_told_sum(reply.sum());
     report.set_told_role(here.site.role());
     report.clear_is_ended();
+    if (report.has_second() && report.second().recovery() != answer.remainder().recovery()) {
+        CO_TRY(co_await doubt_all_links(context_));
+    }
     if (take_remainder(answer.remainder(), &report)) {
         CO_TRY(co_await forget_site_comparisons(context_->metadata));
     }

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "meta/view/site.h"
 #include "meta/view/usage.h"
 #include "meta/view/view.h"
 
@@ -15,6 +16,9 @@ Result<ReplicaConsent> replica_consent_of(const meta::View& view, const proto::B
     if (!setting) return ReplicaConsent{};
     const auto user = base::UserId::from_bytes(setting->replicas().user_id());
     if (!user) return ReplicaConsent{};
+    // The setting outlives a pairing, but the user of an ended pairing can write nothing.
+    TRY_ASSIGN(const proto::Site site, meta::site_of(view));
+    if (meta::former_pairing(site, user->view()) != nullptr) return ReplicaConsent{};
     TRY_ASSIGN(std::string name, meta::name_of_owner(view, *user));
     return ReplicaConsent{.user = std::move(name),
                           .unlocks = setting->replicas().follows_unlocks()};
