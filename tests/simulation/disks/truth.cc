@@ -138,12 +138,13 @@ std::string lack_of_shards(Rack& rack) {
         std::set<std::string> disks;
         for (std::size_t slot = 0; slot < blob.disks.size(); ++slot) {
             const std::string disk = blob.disks[slot].front().hex();
-            if (disks.insert(disk).second &&
-                std::ranges::count(slices.holders(blob, slot), disk, &Bay::id) > 0) {
+            const bool is_alone = disks.insert(disk).second;
+            if (is_alone && std::ranges::count(slices.holders(blob, slot), disk, &Bay::id) > 0) {
                 continue;
             }
-            return fmt::format("slot {} of blob {} does not lie alone on disk {}", slot,
-                               blob.id.hex(), disk);
+            return fmt::format("slot {} of blob {} ({} bytes, {}+{}) {} disk {}", slot,
+                               blob.id.hex(), blob.blob.size(), blob.blob.k(), blob.blob.m(),
+                               is_alone ? "is missing on" : "lies beside another on", disk);
         }
     }
     return {};

@@ -160,6 +160,8 @@ void OperatorRun::damage() {
     Site& site = any_site();
     inject(site, Fault::kLatentDamage);
     if (rack_.chance(40)) return;
+    // Until the log has written its sync mark, damage in the last group looks like a torn write.
+    rack_.pass(std::chrono::seconds(1));
     // What a scrub has read, it has repaired, if there is any redundancy.
     const bool has_read_all =
         std::ranges::all_of(site.hosts, [&site](const Host* host) { return site.scrub(*host); });

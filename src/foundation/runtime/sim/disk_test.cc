@@ -254,6 +254,30 @@ TEST(SimDisk, FailedSyncDropsTheDataAndTheNextSucceeds) {
     EXPECT_EQ(*machine.durable_content("f"), "");
 }
 
+Task<void> fail_durable_write_over_zeros(World* world, Machine* machine) {
+    auto file = co_await create(world, "f");
+    auto zeroed = co_await file->allocate(0, 2 * kBlock, true);
+    expect_ok(zeroed);
+    machine->set_faults({.sync_eio_ppm = 1'000'000});
+    const Buffer data = block('d');
+    auto failed = co_await file->write_durable(0, one(data.bytes()));
+    EXPECT_FALSE(failed.has_value());
+    machine->set_faults({});
+    auto synced = co_await file->sync();
+    expect_ok(synced);
+    const std::string content = co_await read_all(file.get());
+    EXPECT_TRUE(content == *machine->durable_content("f"));
+}
+
+TEST(SimDisk, AnOlderChangeDoesNotUndoWhatAFailedDurableWriteHasLeft) {
+    for (std::uint64_t seed = 0; seed < 20; ++seed) {
+        Simulator sim(seed);
+        Machine& machine = sim.machine("a");
+        World& world = machine.boot();
+        EXPECT_TRUE(sim.run_on(machine, fail_durable_write_over_zeros(&world, &machine)));
+    }
+}
+
 Task<void> fill_disk(World* world, Machine* machine) {
     auto file = co_await create(world, "f");
     auto reserved = co_await file->allocate(0, 3 * kBlock, false);

@@ -112,6 +112,12 @@ void FileState::fail_durable(ChangeNumber number, Random& random) {
     HAMSTER_ASSERT(at != pending_.end() && at->stage == Stage::kInFlight, number);
     Pending failed = std::move(*at);
     pending_.erase(at);
+    // The outcome goes straight to the disk, so what was written there before must be there first.
+    // Otherwise a later sync would put that older change on top.
+    const auto lies_below = [&failed](const Pending& older) {
+        return older.stage != Stage::kInFlight && overlap(older.change, failed.change);
+    };
+    if (std::ranges::any_of(pending_, lies_below)) finish_sync(next_);
     // The same outcome on the disk and in what is read back.
     Prng outcome(random.next());
     Prng again = outcome;
