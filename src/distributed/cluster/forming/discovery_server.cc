@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reached.h"
 #include "base/units.h"
 #include "cluster/membership/cluster_controller.h"
 #include "meta/schema/limits.h"
@@ -94,40 +95,56 @@ Task<Result<proto::PeerAnswer>> DiscoveryServer::invite(proto::PeerAnswer answer
     CO_TRY(check_level_for_joiner(viewed, joiner));
     const proto::Node* const old = predecessor_of(joiner, members);
     const auto namesake = std::ranges::find(members, joiner.name(), &proto::Node::name);
-    if (namesake != members.end() && &*namesake != old && namesake->node_id() != joiner.node_id()) {
+    const bool is_taken = namesake != members.end() && namesake->node_id() != joiner.node_id();
+    if (is_taken && namesake->address() != joiner.address()) {
         co_return fail(Code::kDenied,
                        fmt::format("the member at {} is called {} already: choose another -node",
                                    namesake->address(), joiner.name()));
     }
+    // The namesake need not be the predecessor. It can be an earlier node of this address, which
+    // has been replaced, and whose volume was back for a while.
+    if (is_taken && &*namesake != old) {
+        base::reached("forming.name-held-by-replaced-node");
+        CO_TRY(co_await check_is_down(*namesake));
+    }
     if (old != nullptr) {
-        CO_TRY(co_await retire_predecessor(*old, joiner.name()));
+        CO_TRY(co_await check_predecessor(*old));
         answer.set_replaces(old->node_id());
+    }
+    if (is_taken) {
+        CO_TRY(co_await retire_name(*namesake));
     }
     CO_TRY_ASSIGN(auto minted, co_await join_server_->mint(kPeerTokenLifeMs, joiner.address()));
     answer.set_token(std::move(minted.text));
     co_return answer;
 }
 
-Task<Result<void>> DiscoveryServer::retire_predecessor(proto::Node old, std::string wanted_name) {
+Task<Result<void>> DiscoveryServer::check_is_down(proto::Node old) {
     const NodeId id = NodeId::from_bytes(old.node_id()).value_or(self_);
     bool is_up = id == self_;
     if (!is_up) {
         auto health = co_await links_->call(id, kHealth, "", kOldOneAnswersWithin);
         is_up = health.has_value();
     }
-    if (is_up) {
-        co_return fail(Code::kDenied,
-                       fmt::format("the member {} has the address {}, and is up: give this node "
-                                   "another -advertise",
-                                   old.name(), old.address()));
-    }
+    if (!is_up) co_return Result<void>{};
+    co_return fail(Code::kDenied,
+                   fmt::format("the member {} has the address {}, and is up: give this node "
+                               "another -advertise",
+                               old.name(), old.address()));
+}
+
+Task<Result<void>> DiscoveryServer::check_predecessor(proto::Node old) {
+    CO_TRY(co_await check_is_down(old));
     CO_TRY_ASSIGN(auto status, co_await controller_->status());
     CO_TRY(check_replacement(status, old));
     LOG_WARN("cluster", "{} at {} has come back empty: a new node is to take its place", old.name(),
              old.address());
-    if (old.name() != wanted_name) co_return Result<void>{};
+    co_return Result<void>{};
+}
+
+Task<Result<void>> DiscoveryServer::retire_name(proto::Node old) {
     proto::Command command;
-    old.set_name(retired_name(old.name(), id));
+    old.set_name(retired_name(old.name(), NodeId::from_bytes(old.node_id()).value_or(self_)));
     *command.mutable_update_node()->mutable_node() = std::move(old);
     CO_TRY_ASSIGN(const proto::Answer answer, co_await group_->propose(std::move(command)));
     if (answer.status() != proto::Answer::OK) co_return fail(Code::kConflict, answer.detail());

@@ -39,8 +39,11 @@ class DiscoveryServer {
 
   private:
     runtime::Task<Result<proto::PeerAnswer>> invite(proto::PeerAnswer answer, proto::Node joiner);
-    // Checks that the member `old` may be replaced, and renames it if it has `wanted_name`.
-    runtime::Task<Result<void>> retire_predecessor(proto::Node old, std::string wanted_name);
+    runtime::Task<Result<void>> check_is_down(proto::Node old);
+    // Checks that the member `old` may be replaced.
+    runtime::Task<Result<void>> check_predecessor(proto::Node old);
+    // Renames the member, so that a joining node can have its name.
+    runtime::Task<Result<void>> retire_name(proto::Node old);
 
     meta::Group* group_;
     Links* links_;
