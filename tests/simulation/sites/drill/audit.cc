@@ -98,7 +98,8 @@ Task<void> look(Drill* drill) {
     drill->of_second = co_await drill->picture_of(drill->second());
     drill->of_first = co_await drill->picture_of(drill->first);
     Findings harms = harms_since(drill, before);
-    if (drill->plan->is_paired) {
+    // A promoted site expires versions by what it has, and no longer waits for the first site.
+    if (drill->plan->is_paired && !drill->is_second_promoted) {
         harms.merge(lost_current_versions(first_before, drill->of_first, before, drill->of_second));
     }
     for (const std::string& harm : harms) {

@@ -107,6 +107,7 @@ Task<void> judge_only_here(Drill* drill, std::set<Name> kept) {
 
 Task<void> come_back(Drill* drill, std::string token) {
     Site* const old = std::exchange(drill->first, drill->second());
+    drill->is_second_promoted = false;
     const bool is_empty = drill->stage->chance(30);
     if (is_empty) {
         co_await turn_off(drill->stage, old, true);
@@ -229,6 +230,7 @@ Task<void> switch_by_promotion(Drill* drill) {
     const S3Reply reply = co_await stage->demand(
         drill->second(), naming_other("site/promote", *drill->second(), R"(,"agreed":true)"));
     const auto promoted = answer_of<admin::PromotedSite>(reply);
+    drill->is_second_promoted = true;
     const Claims claims = {
         {"promote", promoted.nothing_missing || promoted.missing.empty(), reply.body}};
     co_await judge_claims(drill, claims);

@@ -35,6 +35,7 @@ struct Drill {
     Picture of_second;
     Consent consent;                   // since both sites were last equal
     std::set<std::string> accepted;    // as in Terms
+    bool is_second_promoted = false;   // and the first site has not become its second yet
     bool is_second_unchecked = false;  // it has lost something, which no link can know
 
     std::vector<s3::SigningIdentity> pairs;  // of one user

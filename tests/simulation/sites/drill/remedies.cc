@@ -102,6 +102,19 @@ Task<void> follow_advice(Drill* drill, Claim claim) {
         co_await drill->attempt(drill->first, link_operation("replication/mend"), "mend.send");
 }
 
+// Nothing removes the current marker of a protected bucket, so only a new version gets above it.
+Task<void> write_above_protected_markers(Drill* drill) {
+    for (const Seen& original : drill->of_first.versions) {
+        const std::string& key = original.entry.key;
+        const Seen* const top = drill->of_second.newest(key);
+        if (&original != drill->of_first.current(key) || top == nullptr || !top->entry.is_marker ||
+            drill->of_first.find(top->name()) != nullptr) {
+            continue;
+        }
+        co_await drill->attempt(drill->first, request_of("PUT", key), "mend.write-again");
+    }
+}
+
 // The later the attempt, the more the operator does. So the reports meet each state on the way.
 Task<void> mend(Drill* drill, Claim comparison, int attempt) {
     Stage* const stage = drill->stage;
@@ -113,6 +126,10 @@ Task<void> mend(Drill* drill, Claim comparison, int attempt) {
     }
     if (attempt > 1 && drill->is_link()) {  // its rule would hide what is sent, again and again
         (void)co_await stage->demand(drill->second(), request_of("DELETE", "", "lifecycle"));
+    }
+    const bool is_protected = stage->plan.protected_days[0] + stage->plan.protected_days[1] > 0;
+    if (attempt > 3 && stage->plan.imports && is_protected) {
+        co_await write_above_protected_markers(drill);
     }
     if (attempt < 3 || attempt % 3 == 0) co_await follow_advice(drill, std::move(comparison));
     co_await stage->rest(300, 1500 + 300 * attempt);
