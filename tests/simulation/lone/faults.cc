@@ -173,7 +173,7 @@ void Scenario::hurt_metadata() {
         refused_for_good_ = false;
         return reached("damage.passed");
     }
-    if (!open_error_->context.contains("what is left is")) return;
+    if (!open_error_->context.contains("What is left is")) return;
     stage_.stop = true;  // the model does not know what is lost
     sim_.run_until([this] { return gate_.count() == 0; }, std::chrono::hours(1));
     Result<void> done;
