@@ -340,7 +340,8 @@ Task<Result<Reencoding>> LayoutController::look() {
     CO_TRY_ASSIGN(now.left, co_await count_left(view, std::move(all)));
     if (layout.has_reencode()) {
         const proto::Reencode& row = layout.reencode();
-        now.is_running = Profile{row.k(), row.m()} == now.profile && !row.only_without_parity();
+        // If the profile has just changed, as after a join, the leader's next step updates the row.
+        now.is_running = !row.only_without_parity();
         now.bytes_at_start = row.bytes_at_start();
     }
     co_return now;

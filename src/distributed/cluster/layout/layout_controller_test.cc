@@ -258,6 +258,28 @@ TEST(LayoutController, OptimizesAndFollowsAPin) {
     EXPECT_TRUE(scene.run(optimizes(&scene)));
 }
 
+Task<void> optimizes_while_it_grows(Scene* scene) {
+    co_await open(scene, 2);
+    co_await until(scene, "first layout", [scene] { return scene->layout().version() == 1; });
+    const std::uint64_t now_ms = scene->group->stamp_now();
+    co_await propose(scene, placed(put_object(kBucket, "k", kBlob1, kLargeBody, now_ms), 1, 1, 1));
+    co_await admit(scene, 3);
+    scene->ready = 3;
+    co_await until(scene, "2+1", [scene] { return scene->layout().k() == 2; });
+    // This is the state between a change of the profile and the step that updates the row.
+    Command behind;
+    behind.mutable_set_reencode()->mutable_reencode()->set_k(1);
+    behind.mutable_set_reencode()->mutable_reencode()->set_m(2);
+    co_await propose(scene, std::move(behind));
+    auto now = co_await scene->controller->look();
+    EXPECT_TRUE(now && now->is_running && now->left.blobs == 1);
+    co_await close(scene);
+}
+TEST(LayoutController, OptimizingGoesOnWhenTheProfileChanges) {
+    Scene scene(3);
+    EXPECT_TRUE(scene.run(optimizes_while_it_grows(&scene)));
+}
+
 Task<void> replaces(Scene* scene) {
     co_await open(scene, 3);
     co_await until(scene, "first layout", [scene] { return scene->layout().version() == 1; });
