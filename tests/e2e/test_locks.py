@@ -71,7 +71,7 @@ def test_the_report_of_a_bucket(tmp_path):
         assert [row["record"] for row in rows] == ["version", "version", "bypass"]
         assert rows[0]["key"] == "'" + ODD_KEYS[0] and rows[1]["key"] == ODD_KEYS[1]
         text = node.verb("retention", "report", "records").stdout
-        assert "2 versions are locked" in text and "root bypassed governance mode 1 times" in text
+        assert "2 versions are locked" in text and "root bypassed governance mode 1 time," in text
 
         assert client.request("PUT", "/unlocked")[0] == 200
         for bucket in "unlocked", "absent":

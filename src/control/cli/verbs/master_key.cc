@@ -20,6 +20,10 @@ namespace json = boost::json;
 
 namespace {
 
+std::string bodies_text(std::uint64_t count) {
+    return fmt::format("{} stored {}", count, count == 1 ? "body" : "bodies");
+}
+
 // So many looks a rotation may stand still while a node cannot open the key: a key service that
 // fails for a moment is no reason to give up.
 constexpr int kMaxLockedLooks = 15;
@@ -46,8 +50,8 @@ class RotationWatch {
   public:
     explicit RotationWatch(bool is_lost) : is_lost_(is_lost) {}
     std::optional<RotationEnd> look(const admin::MasterKeyInfo& key, ProgressLine& line) {
-        line.show(fmt::format("{} of {} stored bodies use the new key", key.objects - key.waiting,
-                              key.objects));
+        line.show(fmt::format("with the new key: {} of {}", key.objects - key.waiting,
+                              bodies_text(key.objects)));
         const bool is_hindered = is_lost_ ? is_newest_locked(key) : !key.locked.empty();
         locked_looks_ = is_hindered && key.waiting >= waiting_ ? locked_looks_ + 1 : 0;
         waiting_ = key.waiting;
@@ -94,14 +98,14 @@ Exit rotate(const Args& args, Terminal& terminal, const std::string& name) {
                      << "\n";
     } else if (left > 0) {
         terminal.out << fmt::format(
-            "The new key is in use. {} stored bodies need the lost one: `hamster objects -lost` "
-            "lists them.\nNothing is deleted. If the key turns up, start all nodes with "
+            "The new key is in use. {} the lost one: see `hamster objects -lost`.\nNothing is "
+            "deleted. If the key turns up, start all nodes with "
             "-old-master-key.\n",
-            left);
+            bodies_text(left) + (left == 1 ? " needs" : " need"));
     } else {
         terminal.out << fmt::format(
-            "The new key is in use everywhere ({} stored bodies), and the old one is deleted.\n",
-            all);
+            "The new key is in use everywhere ({}), and the old one is deleted.\n",
+            bodies_text(all));
     }
     if (args.is_on("lost") && name.empty() && !args.is_on("json")) {
         terminal.out << "`hamster status` names the keys of users and the other secrets that were "
@@ -121,8 +125,8 @@ std::string master_keys_text(const admin::MasterKeyList& list) {
     std::string text;
     for (const admin::MasterKeyInfo& key : list.keys) {
         if (!text.empty()) text += "\n";
-        text += fmt::format("{:<20} {:<8} version {} of {}, for {} stored bodies", name_of(key),
-                            state_of_key(key), key.version, key.created, key.objects);
+        text += fmt::format("{:<20} {:<8} version {} of {}, for {}", name_of(key),
+                            state_of_key(key), key.version, key.created, bodies_text(key.objects));
         if (key.kept_by != "cluster.secret") {
             text += ", protected by the " + escape_for_display(key.kept_by);
         }
@@ -131,7 +135,7 @@ std::string master_keys_text(const admin::MasterKeyList& list) {
         }
         if (key.needs_old_master_key) text += "; needs -old-master-key";
         if (!key.locked.empty()) {
-            text += fmt::format("\n    LOCKED for {} stored bodies: {}", key.locked_objects,
+            text += fmt::format("\n    LOCKED for {}: {}", bodies_text(key.locked_objects),
                                 escape_for_display(key.locked));
         }
     }

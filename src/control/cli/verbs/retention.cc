@@ -51,11 +51,11 @@ std::string version_line(const admin::LockedVersion& version) {
 
 std::string line_of_bypass(const admin::Bypass& bypass) {
     return fmt::format(
-        "{} bypassed governance mode {} times, first at {}. The last time, at {}, {} "
+        "{} bypassed governance mode {}, first at {}. The last time, at {}, {} "
         "{} of {}.\n",
-        escape_for_display(bypass.user), bypass.times, bypass.first.value_or("null"),
-        bypass.last.value_or("null"), bypass.last_action, bypass.last_version_id,
-        escape_for_display(bypass.last_key));
+        escape_for_display(bypass.user), base::count_text(bypass.times, "time"),
+        bypass.first.value_or("null"), bypass.last.value_or("null"), bypass.last_action,
+        bypass.last_version_id, escape_for_display(bypass.last_key));
 }
 
 std::string rollback_text(const admin::Rollback& rollback) {
@@ -133,7 +133,8 @@ class Report {
             return;
         }
         if (form_ == Form::kText) {
-            *out_ << fmt::format("{} versions are locked; {} more had a lock.\n", locked_,
+            *out_ << fmt::format("{} {} locked; {} more had a lock.\n",
+                                 base::count_text(locked_, "version"), locked_ == 1 ? "is" : "are",
                                  count_ - locked_);
             if (bypasses.empty()) {
                 *out_ << (hold.rollbacks.empty()
