@@ -20,6 +20,7 @@ import contents  # noqa: E402
 import feed_contents  # noqa: E402
 import key_contents  # noqa: E402
 import minio_contents  # noqa: E402
+import protection_contents  # noqa: E402
 import revoked_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
@@ -106,6 +107,8 @@ def open_whole(archive, tmp_path, make_node=Node):
             website_contents.check(cluster.nodes[-1])
         if archive.split("-")[0] not in revoked_contents.WITHOUT_REVOKED:
             revoked_contents.check(cluster.nodes[-1])
+        if archive.split("-")[0] not in protection_contents.WITHOUT_PROTECTION:
+            protection_contents.check(cluster.nodes[-1])
         for node in cluster.nodes:
             assert node.client().request("PUT", f"/{contents.BUCKET}/by-{node.name}", body=b"new")[0] == 200
             assert node.status()["contradictions"]["count"] == 0

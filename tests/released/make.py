@@ -18,6 +18,7 @@ import contents  # noqa: E402
 import feed_contents  # noqa: E402
 import key_contents  # noqa: E402
 import minio_contents  # noqa: E402
+import protection_contents  # noqa: E402
 import revoked_contents  # noqa: E402
 import site_contents  # noqa: E402
 import transfer_contents  # noqa: E402
@@ -77,6 +78,7 @@ def make(size: int, archive: str) -> None:
             minio_contents.fill(cluster.nodes[0])
             website_contents.fill(cluster.nodes[0])
             revoked_contents.fill(cluster.nodes[0])
+            protection_contents.fill(cluster.nodes[0])
             feed_contents.fill(cluster.nodes[0])
             with tempfile.TemporaryDirectory() as elsewhere, Cluster(elsewhere, 1) as source:
                 transfer_contents.fill(cluster.nodes[0], source.nodes[0])
