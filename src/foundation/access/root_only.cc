@@ -15,19 +15,12 @@ std::string denial_of_everything(std::string_view bucket, std::string_view condi
                        bucket, condition);
 }
 
-std::string policy_with(std::string_view statements) {
-    return fmt::format(R"({{"Version":"2012-10-17","Statement":[{}]}})", statements);
-}
-
 }  // namespace
 
 std::string root_only_policy(std::string_view bucket) {
-    return policy_with(denial_of_everything(bucket, kIsNotRoot) + "," +
+    return fmt::format(R"({{"Version":"2012-10-17","Statement":[{},{}]}})",
+                       denial_of_everything(bucket, kIsNotRoot),
                        denial_of_everything(bucket, kIsTemporary));
-}
-
-std::string former_root_only_policy(std::string_view bucket) {
-    return policy_with(denial_of_everything(bucket, kIsNotRoot));
 }
 
 }  // namespace hamster::access

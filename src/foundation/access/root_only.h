@@ -13,8 +13,4 @@ namespace hamster::access {
 // name.
 std::string root_only_policy(std::string_view bucket);
 
-// Returns the policy that releases up to 1.0.0-rc.1 wrote instead. It admits root's temporary
-// keys.
-std::string former_root_only_policy(std::string_view bucket);
-
 }  // namespace hamster::access

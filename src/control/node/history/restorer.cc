@@ -107,16 +107,12 @@ Task<Result<proto::Bucket>> HistoryRestorer::recovery_bucket(proto::Bucket of) {
     CO_TRY_ASSIGN(const auto policy,
                   node_->metadata->here().setting(id, proto::BucketSetting::kPolicy));
     const std::string closed = access::root_only_policy(name);
-    const bool is_closed = policy && policy->policy().document() == closed;
-    const bool has_foreign_policy =
-        policy && !is_closed &&
-        policy->policy().document() != access::former_root_only_policy(name);
-    if (bucket->owner() != root_as_owner() || has_foreign_policy) {
+    if (bucket->owner() != root_as_owner() || (policy && policy->policy().document() != closed)) {
         co_return fail(
             Code::kPrecondition,
             name + " must belong to root, and have no policy of yours: others could read it");
     }
-    if (is_closed) co_return bucket;
+    if (policy) co_return bucket;
     Command command;
     proto::PutBucketSetting& put = *command.mutable_put_bucket_setting();
     put.set_bucket_id(bucket->bucket_id());
