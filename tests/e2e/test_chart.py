@@ -303,8 +303,9 @@ def test_the_keys_outlive_upgrades_and_the_release_and_shrinking_is_refused(api)
     installed(api, namespace, replicas=4, shrinkTo=4, **same)
 
     assert api.helm("uninstall", RELEASE, "-n", namespace).returncode == 0
-    installed(api, namespace, replicas=4, **same)
+    installed(api, namespace, replicas=4, shrinkTo=3, **same)
     assert api.get(namespace, "secret", NAME)["data"] == keys
+    assert "left over" in install(api, namespace, replicas=3, shrinkTo=3, **same).stderr
 
 
 @with_helm

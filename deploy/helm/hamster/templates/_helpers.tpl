@@ -65,10 +65,20 @@ labels:
 {{- end -}}
 {{- end }}
 
-{{- /* Not empty if the running StatefulSet has already had `shrinkTo` replicas with this value set.
+{{- /* Not empty if the running StatefulSet marks this value of `shrinkTo` as used.
        Helm keeps values from one upgrade to the next, but the value confirms only one shrink. */ -}}
 {{- define "hamster.isShrinkToUsed" -}}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "hamster.name" .) -}}
 {{- $used := int (dig "metadata" "annotations" "hamster/used-shrink-to" "0" $running) -}}
 {{- if and $used (eq $used (int .Values.shrinkTo)) }}true{{ end -}}
+{{- end -}}
+
+{{- /* Not empty if `shrinkTo` must confirm no shrink after this upgrade. Only a value that is set
+       ahead of its shrink, while the number of replicas stays the same, remains valid. */ -}}
+{{- define "hamster.usesUpShrinkTo" -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "hamster.name" .) -}}
+{{- $replicas := int .Values.replicas -}}
+{{- $stays := eq $replicas (int (dig "spec" "replicas" 0 $running)) -}}
+{{- $isAhead := and $stays (ne $replicas (int .Values.shrinkTo)) (not (include "hamster.isShrinkToUsed" .)) -}}
+{{- if and .Values.shrinkTo (not $isAhead) }}true{{ end -}}
 {{- end -}}

@@ -8,7 +8,7 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   {{- include "hamster.metadata" . | nindent 2 }}
-  {{- if or (eq (int .Values.shrinkTo) (int .Values.replicas)) (include "hamster.isShrinkToUsed" .) }}
+  {{- if include "hamster.usesUpShrinkTo" . }}
   annotations:
     hamster/used-shrink-to: {{ int .Values.shrinkTo | quote }}
   {{- end }}
