@@ -13,7 +13,7 @@ from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 from marks import only_full
-from paired_sites import client_at, pair_sites, site_call, wait_site
+from paired_sites import client_at, pair_sites, site_call, verify_after_rollback, wait_site
 from s3_client import Client
 from test_audit_export import download, findings
 from test_replication import ROOT_PAIR, Site, connect
@@ -417,6 +417,8 @@ def test_a_restored_receiver_gets_again_what_it_has_lost(tmp_path, is_site, tool
         shutil.rmtree(second.data_dir)
         shutil.move(backup, second.data_dir)
         second.start()
+        if is_site:
+            verify_after_rollback(first)
         send("d")
         wait_for(lambda: keys(second), lambda: keys(second) == list("abcd"))
         assert not alarms(first) | alarms(second)

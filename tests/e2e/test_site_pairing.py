@@ -199,6 +199,18 @@ def test_only_who_may_do_everything_pairs_and_its_parts_stay():
         wait_site(first, ended=True, read_only=False)
 
 
+@pytest.mark.full
+def test_a_store_that_was_once_recovered_pairs_without_a_comparison():
+    with Hamster() as first, Hamster() as second:
+        versioned_bucket(client_at(first), "records")
+        back_up(first)
+        go_back(first)
+        put(first, "a")
+        site_call(second, "pair", token=site_call(first, "pair", url=second.endpoint)["token"])
+        wait_site(first, ready=True)
+        assert keys_at(second) == ["a"]
+
+
 @pytest.mark.parametrize("end", ["unpair", "promote"])
 def test_no_bucket_is_said_to_take_replicas_after_the_pairing(end):
     with Hamster() as first, Hamster() as second:

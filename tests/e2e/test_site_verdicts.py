@@ -120,6 +120,7 @@ def test_replication_goes_on_after_the_second_site_went_back_by_one_version(site
     second.start()
     client_at(first).put_object(**K, Body=b"next")
     wait_for(first.log, lambda: listing(second) == listing(first))
+    verify_after_rollback(first)
 
 
 @pytest.mark.full

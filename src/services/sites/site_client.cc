@@ -46,12 +46,17 @@ Task<Result<SiteClient::Again>> SiteClient::exchange_once() {
     CO_TRY_ASSIGN(PairingStatus here, co_await read_pairing_status(context_));
     if (!meta::is_first_site(here.site) || here.site.pairing() != pairing_) co_return Again::kLater;
     proto::SiteMessage message;
-    if (!challenge_.empty() && !here.site.peer().empty()) {
-        CO_TRY_ASSIGN(message, co_await compose(here.report));
-    }
-    challenge_.clear();  // If this exchange fails, the next message only asks for a new challenge.
-    if (message.has_report()) {
-        CO_TRY_ASSIGN(*message.mutable_baton(), shown_site_fencing_token(*context_, here.site));
+    // If this exchange fails, the next message only asks for a new challenge.
+    const std::string challenge = std::exchange(challenge_, {});
+    if (!challenge.empty() && !here.site.peer().empty()) {
+        CO_TRY_ASSIGN(proto::Baton token, shown_site_fencing_token(*context_, here.site));
+        // The first token of a store that was ever recovered changes the second site's `recovery`.
+        // After a report, that would look like a rollback.
+        if (token.value() != 0) {
+            CO_TRY_ASSIGN(message, co_await compose(here.report));
+            message.set_challenge(challenge);
+            *message.mutable_baton() = std::move(token);
+        }
     }
     CO_TRY_ASSIGN(auto answer, co_await connection_.exchange(here.site.peer(), std::move(message),
                                                              runtime::Time::never()));
@@ -70,7 +75,6 @@ Task<Result<proto::SiteMessage>> SiteClient::compose(proto::SiteReport report) {
     report.clear_heard_turn();
     report.set_answers(asked_);
     proto::SiteMessage message;
-    message.set_challenge(challenge_);
     *message.mutable_report() = std::move(report);
     message.set_description(offer.SerializeAsString());
     co_return message;
