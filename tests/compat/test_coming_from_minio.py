@@ -314,7 +314,7 @@ def test_moving_the_data(machine, tool):
         print(json.dumps({
             "the current": head["ContentType"] == "text/x-report" and "by" in head["Metadata"],
             "tags": bool(new.get_object_tagging(**at)["TagSet"]),
-            "older": len(listed["Versions"]) > 3 or "DeleteMarkers" in listed,
+            "noncurrent": len(listed["Versions"]) > 3 or "DeleteMarkers" in listed,
             "retention": str(head.get("ObjectLockRetainUntilDate")).startswith("2099-01-01"),
             "legal hold": "ObjectLockLegalHoldStatus" in head,
         }))
