@@ -25,6 +25,7 @@ Terms terms_of(const Drill& drill, const std::string& report) {
     }
     if (report == "status") {  // it does not look at the rules and the policy of the remote
         terms.accepted.insert("expired");
+        terms.sees_expiry_there = false;
         terms.sees_access = false;
     }
     return terms;

@@ -70,8 +70,11 @@ bool serves_the_same(const std::string& key, const Picture& first, const Picture
                may_have_expired(key, first.newest(key), terms);
     }
     if (copy != nullptr) return copy->entry.id == original->entry.id;
-    return terms.accepted.contains("expired") && terms.there.ends_current &&
-           is_due(terms.there, *original, second);
+    if (!terms.there.ends_current || !may_end(terms.there, key)) return false;
+    // A version that arrives late is placed below such a marker by its date, even if it is not due.
+    if (!terms.sees_expiry_there && top != nullptr && first.find(top->name()) == nullptr)
+        return true;
+    return terms.accepted.contains("expired") && is_due(terms.there, *original, second);
 }
 
 Findings differences_of_buckets(const Picture& first, const Picture& second, const Terms& terms) {

@@ -16,6 +16,7 @@ struct Terms {
     Rule rule = {};
     bool is_whole_site = false;  // settings and key pairs count too
     bool sees_access = true;
+    bool sees_expiry_there = true;  // markers that the rules of the second site have added
     bool sees_lost_originals = false;
     Expiry unsent = {};  // of the first site, whose markers do not follow
     Expiry there = {};   // of the second site
