@@ -34,7 +34,9 @@ Terms terms_of(const Drill& drill, const std::string& report) {
 Findings harms_since(Drill* drill, const Picture& before) {
     const Picture& after = drill->of_second;
     Consent consent = drill->consent;
-    if (drill->stage->plan.follows_unlocks) consent.unlocks = drill->first->unlocked;
+    if (drill->stage->plan.follows_unlocks) {
+        consent.unlocks.insert(drill->first->unlocked.begin(), drill->first->unlocked.end());
+    }
     for (const Seen& old : before.versions) {
         const Seen* const original = drill->of_first.find(old.name());
         const Seen* const now = after.find(old.name());

@@ -39,6 +39,15 @@ Task<void> remove_obstacles(Drill* drill) {
     }
 }
 
+S3Request overriding_retention(const Seen& version, std::string_view mode, std::string_view until) {
+    S3Request request = change_of(
+        version.name(), "retention",
+        fmt::format("<Retention><Mode>{}</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
+                    mode, until));
+    request.headers.emplace_back("x-amz-bypass-governance-retention", "true");
+    return request;
+}
+
 // What a recovery has taken from the first site, and the second still has.
 Task<void> set_again(Drill* drill, const Seen* original, const Seen* copy) {
     if (original->tags != copy->tags && drill->is_link()) {
@@ -47,12 +56,9 @@ Task<void> set_again(Drill* drill, const Seen* original, const Seen* copy) {
                                 "mend.tags");
     }
     if (copy->lock.mode == "COMPLIANCE" && original->lock.mode == "GOVERNANCE") {
-        const std::string retention = fmt::format(
-            "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>{}</RetainUntilDate></Retention>",
-            std::max(original->lock.until, copy->lock.until));
-        S3Request request = change_of(copy->name(), "retention", retention);
-        request.headers.emplace_back("x-amz-bypass-governance-retention", "true");
-        co_await drill->attempt(drill->first, std::move(request), "mend.mode");
+        const std::string until = std::max(original->lock.until, copy->lock.until);
+        co_await drill->attempt(drill->first, overriding_retention(*copy, "COMPLIANCE", until),
+                                "mend.mode");
     }
 }
 
@@ -115,6 +121,21 @@ Task<void> write_above_protected_markers(Drill* drill) {
     }
 }
 
+// An import never shortens a retention, so it asks the operator to do that by hand.
+Task<void> shorten_governance_of_copies(Drill* drill) {
+    for (const Seen& original : drill->of_first.versions) {
+        const Seen* const copy = drill->of_second.find(original.name());
+        if (copy == nullptr || original.lock.mode != "COMPLIANCE" ||
+            copy->lock.mode != "GOVERNANCE" || copy->lock.until <= original.lock.until) {
+            continue;
+        }
+        drill->consent.unlocks.insert(original.name());
+        co_await drill->attempt(drill->second(),
+                                overriding_retention(*copy, "GOVERNANCE", original.lock.until),
+                                "mend.shorten");
+    }
+}
+
 // The later the attempt, the more the operator does. So the reports meet each state on the way.
 Task<void> mend(Drill* drill, Claim comparison, int attempt) {
     Stage* const stage = drill->stage;
@@ -127,6 +148,7 @@ Task<void> mend(Drill* drill, Claim comparison, int attempt) {
     if (attempt > 1 && drill->is_link()) {  // its rule would hide what is sent, again and again
         (void)co_await stage->demand(drill->second(), request_of("DELETE", "", "lifecycle"));
     }
+    if (attempt > 3 && stage->plan.imports) co_await shorten_governance_of_copies(drill);
     const bool is_protected = stage->plan.protected_days[0] + stage->plan.protected_days[1] > 0;
     if (attempt > 3 && stage->plan.imports && is_protected) {
         co_await write_above_protected_markers(drill);

@@ -96,6 +96,7 @@ Task<void> begin_afresh(Drill* drill) {
     Stage* const stage = drill->stage;
     Site* const first = drill->first;
     drill->consent.to.clear();
+    drill->consent.unlocks.clear();
     drill->is_second_unchecked = false;
     first->written.clear();
     for (const Seen& seen : drill->of_first.versions) {
