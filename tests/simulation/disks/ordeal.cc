@@ -140,17 +140,23 @@ void Ordeal::tour() {
 
 // The strikes, the change and a power cut come in any order, often only a few I/Os apart.
 void Ordeal::strike_all(const std::vector<Bay*>& victims, Ailment last) {
+    const auto strike = [this, last](Bay* bay) {
+        return [this, bay, last] { rack_.strike(*bay, some_ailment(*bay, last)); };
+    };
+    // A cluster takes writes while a node restarts, and those survive fewer disks. So there the
+    // events that restart a node come last: the loss of its fast directory, and the power cut.
+    const bool is_cluster = rack_.hosts.size() > 1;
+    const bool strikes_fast = focus_.fast && rack_.chance(50);
     std::vector<std::function<void()>> events{[this] { begin_change(rack_, focus_, change_, m_); }};
-    std::vector<Bay*> struck = victims;
-    if (focus_.fast && rack_.chance(50)) struck.push_back(&*focus_.fast);
-    for (Bay* bay : struck) {
-        events.emplace_back([this, bay, last] { rack_.strike(*bay, some_ailment(*bay, last)); });
-    }
+    for (Bay* bay : victims) events.emplace_back(strike(bay));
+    if (strikes_fast && !is_cluster) events.emplace_back(strike(&*focus_.fast));
     rack_.shuffle(events);
+    if (strikes_fast && is_cluster) {
+        events.emplace_back(strike(&*focus_.fast));
+        rack_.report.reached("fast-dir.fails-in-cluster");
+    }
     if (rack_.chance(50)) {
-        // A cluster takes writes before all machines are back. Those survive fewer disks.
-        const auto at =
-            pick(rack_.random, rack_.hosts.size() > 1 ? events.size() : 0, events.size());
+        const auto at = pick(rack_.random, is_cluster ? events.size() : 0, events.size());
         events.insert(events.begin() + static_cast<std::ptrdiff_t>(at),
                       [this] { rack_.cut_power(focus_, 60); });
     }
