@@ -1,6 +1,7 @@
 """A file of the data directory is cut short. The start mends it, or names what is lost."""
 
 import os
+import shutil
 from pathlib import Path
 
 import pytest
@@ -79,6 +80,18 @@ def test_the_spare_of_the_secret_undoes_damage_but_no_shredding(node):
         assert "cluster.secret" in refusal(node)
         secret.write_bytes(saved)
         assert node.start().stop() == 0
+
+
+def test_a_spare_made_from_a_damaged_secret_does_not_overwrite_the_restored_one(node, tmp_path):
+    assert node.stop() == 0
+    secret = newest(node, "cluster.secret")
+    backup = shutil.copy2(secret, tmp_path / "backup")
+    newest(node, "cluster.secret.spare").unlink()
+    secret.write_bytes(bytes(32))
+    shutil.copystat(backup, secret)  # a disk does not change the time of modification
+    assert "cluster.secret is not the secret that is in use" in refusal(node)
+    shutil.copy2(backup, secret)  # like `cp -p`
+    assert "cluster.secret was damaged" not in node.start().log()
 
 
 @pytest.mark.parametrize("how", ["stop", *only_full("kill")])

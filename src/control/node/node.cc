@@ -22,6 +22,7 @@
 #include "cluster/layout/redundancy_watch.h"
 #include "cluster/rollback/rollback_detector.h"
 #include "cluster/rollback/rollback_file.h"
+#include "cluster/trust/secret_spare.h"
 #include "disks/disk_set.h"
 #include "feed/export/exporter.h"
 #include "feed/feed_consumers.h"
@@ -367,6 +368,7 @@ Task<Result<void>> NodeImpl::open_metadata() {
     CO_TRY(co_await begin_epoch());
     co_await attach_metadata();
     if (!cluster_->has_secret() && !secrets_->is_locked() && group_->driver().is_alone()) {
+        co_await cluster::discard_spare_secrets(&control_->disk);
         co_return base::fail_with_advice(
             Code::kCorrupt, Reason::kIdentityDamaged,
             "cluster.secret is not the secret that is in use: `hamster rotate-secret` has replaced "

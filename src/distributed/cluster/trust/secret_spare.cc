@@ -126,6 +126,11 @@ Task<void> spare_secrets(runtime::Disk* disk, crypto::KeySource* keys, std::stri
              written.error().context);
 }
 
+Task<void> discard_spare_secrets(runtime::Disk* disk) {
+    const auto emptied = co_await replace_and_wipe(disk, std::string(kSpareSecretFile), "");
+    if (!emptied) LOG_WARN("cluster", "{}: {}", kSpareSecretFile, emptied.error().context);
+}
+
 // A whole block, so that a bad sector need not be read first.
 Task<void> wipe_secret(std::unique_ptr<runtime::File> file) {
     const std::string zeros(base::kBlock, '\0');

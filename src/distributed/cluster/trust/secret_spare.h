@@ -23,6 +23,10 @@ runtime::Task<Result<void>> restore_secrets(runtime::Disk* disk);
 // A failure is only logged.
 runtime::Task<void> spare_secrets(runtime::Disk* disk, crypto::KeySource* keys, std::string first,
                                   std::string other);
+// Empties the spare. An unsealed secret has no checksum, so the spare may have been made from a
+// damaged file, and would then overwrite the intact one that the operator restores. A failure is
+// only logged.
+runtime::Task<void> discard_spare_secrets(runtime::Disk* disk);
 // Overwrites a file that is already unlinked, because its blocks would otherwise keep the secret
 // until they are reused. Best effort: a failure is only logged.
 runtime::Task<void> wipe_secret(std::unique_ptr<runtime::File> file);
