@@ -159,7 +159,19 @@ Task<void> judge_read_only(Drill* drill, const Site* site) {
 Task<void> judge_restore(Drill* drill) {
     Stage* const stage = drill->stage;
     const std::string to = fmt::format(R"(,"to":"{}")", drill->moment);
-    (void)co_await stage->demand(drill->first, link_operation("restore/begin", to));
+    const S3Reply begun = co_await stage->insist(drill->first, link_operation("restore/begin", to));
+    if (!begun.ok()) {
+        // A site that came back empty has a newer bucket, and may have no version of that time.
+        co_await look(drill);
+        const bool has_history = std::ranges::any_of(
+            drill->at_moment.versions,
+            [drill](const Seen& seen) { return drill->of_first.find(seen.name()) != nullptr; });
+        if (has_history || !begun.body.contains("did not exist at")) {
+            stage->report.violation("I10", "a restore is refused: " + begun.body);
+        }
+        drill->reached("restore-before-the-bucket");
+        co_return;
+    }
     const S3Reply reply = co_await wait_for_restore(drill, drill->first);
     const auto job = answer_of<admin::LastRestore>(reply).restore;
     const bool is_exact = job && job->exact;

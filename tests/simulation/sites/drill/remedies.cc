@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "sites/drill/audit.h"
 #include "sites/drill/errands.h"
@@ -108,16 +109,35 @@ Task<void> follow_advice(Drill* drill, Claim claim) {
         co_await drill->attempt(drill->first, link_operation("replication/mend"), "mend.send");
 }
 
+// The markers that only the second site has, and that hide a current version of the first.
+std::vector<Name> hiding_markers(const Drill& drill) {
+    std::vector<Name> markers;
+    for (const Seen& original : drill.of_first.versions) {
+        const std::string& key = original.entry.key;
+        const Seen* const top = drill.of_second.newest(key);
+        if (&original == drill.of_first.current(key) && top != nullptr && top->entry.is_marker &&
+            drill.of_first.find(top->name()) == nullptr) {
+            markers.push_back(top->name());
+        }
+    }
+    return markers;
+}
+
 // Nothing removes the current marker of a protected bucket, so only a new version gets above it.
 Task<void> write_above_protected_markers(Drill* drill) {
-    for (const Seen& original : drill->of_first.versions) {
-        const std::string& key = original.entry.key;
-        const Seen* const top = drill->of_second.newest(key);
-        if (&original != drill->of_first.current(key) || top == nullptr || !top->entry.is_marker ||
-            drill->of_first.find(top->name()) != nullptr) {
-            continue;
-        }
-        co_await drill->attempt(drill->first, request_of("PUT", key), "mend.write-again");
+    for (const Name& marker : hiding_markers(*drill)) {
+        co_await drill->attempt(drill->first, request_of("PUT", marker.first), "mend.write-again");
+    }
+}
+
+// An import removes neither a lifecycle rule nor its markers, so it asks the operator to do that.
+Task<void> undo_expiry_of_copies(Drill* drill) {
+    if (drill->of_first.lifecycle.empty())
+        (void)co_await drill->stage->demand(drill->second(), request_of("DELETE", "", "lifecycle"));
+    for (const Name& marker : hiding_markers(*drill)) {
+        co_await drill->attempt(drill->second(),
+                                request_of("DELETE", marker.first, "", marker.second),
+                                "mend.delete-marker");
     }
 }
 
@@ -153,6 +173,8 @@ Task<void> mend(Drill* drill, Claim comparison, int attempt) {
     if (attempt > 3 && stage->plan.imports && is_protected) {
         co_await write_above_protected_markers(drill);
     }
+    if (attempt > 3 && !is_protected && comparison.text.contains("delete this version here"))
+        co_await undo_expiry_of_copies(drill);
     if (attempt < 3 || attempt % 3 == 0) co_await follow_advice(drill, std::move(comparison));
     co_await stage->rest(300, 1500 + 300 * attempt);
 }
