@@ -4,9 +4,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 
+#include "meta/schema/date_map.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/origin.h"
 #include "meta/view/feed.h"
@@ -17,10 +19,11 @@ namespace hamster::meta::testing {
 class FeedReplay {
   public:
     // It begins with what the store has now. The store has a feed, and no damaged rows.
-    explicit FeedReplay(const View& view) : state_(state_in(view)) {
+    explicit FeedReplay(const View& view) {
         const auto head = feed_head(view).value().value_or(proto::FeedHead());
         next_ = head.next();
         chain_ = head.chain();
+        state_ = state_in(view);
     }
 
     // Takes the new records, none of which has left the feed. Empty: all fits. Else what does not.
@@ -34,7 +37,8 @@ class FeedReplay {
         }
         const State stored = state_in(view);
         if (stored.buckets != state_.buckets) return "the buckets differ";
-        return stored.versions == state_.versions ? "" : "the versions differ";
+        const DateMap dates = view.times().value().dates;
+        return difference(texts_of(stored.versions, dates), texts_of(state_.versions, dates));
     }
 
   private:
@@ -45,10 +49,41 @@ class FeedReplay {
         std::string lock;
         bool operator==(const Bucket&) const = default;
     };
-    struct State {
-        std::map<std::string, Bucket> buckets;        // by id
-        std::map<std::string, std::string> versions;  // by place_of()
+    struct Version {
+        std::string facts;
+        // The date on which it was made, as it was at the record `sequence`. A later reset of the
+        // dates can lower it.
+        std::uint64_t made_ms = 0;
+        std::uint64_t sequence = 0;
     };
+    using Versions = std::map<std::string, Version>;   // by place_of()
+    using Texts = std::map<std::string, std::string>;  // the same
+    struct State {
+        std::map<std::string, Bucket> buckets;  // by id
+        Versions versions;
+    };
+
+    static Texts texts_of(const Versions& versions, const DateMap& dates) {
+        Texts texts;
+        Record made;
+        for (const auto& [place, version] : versions) {
+            made.set_time_ms(version.made_ms);
+            made.set_sequence(version.sequence);
+            texts[place] = fmt::format("{} {}", version.facts, dates.date_of(made));
+        }
+        return texts;
+    }
+
+    // The first version in which they differ, or an empty text.
+    static std::string difference(const Texts& stored, const Texts& replayed) {
+        const auto [in_store, in_feed] = std::ranges::mismatch(stored, replayed);
+        if (in_store == stored.end() && in_feed == replayed.end()) return "";
+        const auto text = [](Texts::const_iterator one, const Texts& all) {
+            return one == all.end() ? "nothing" : fmt::format("{:?}: {}", one->first, one->second);
+        };
+        return fmt::format("the versions differ: the store has {}, the feed gives {}",
+                           text(in_store, stored), text(in_feed, replayed));
+    }
 
     // A record has only a regular form of odd texts.
     static std::string place_of(const Record& record) {
@@ -58,13 +93,15 @@ class FeedReplay {
                                      : std::string(name_of_origin(record.origin_version()).view());
         return record.bucket_id() + name + record.key();
     }
-    static std::string facts_of(const Record& record, bool is_marker, std::uint64_t made_ms) {
-        return fmt::format("{} {} {} {} {} {} {}", is_marker, made_ms, record.size(), record.etag(),
-                           static_cast<int>(record.retention()), record.retain_until_ms(),
-                           static_cast<int>(record.legal_hold()));
+    static Version version_of(const Record& record, bool is_marker, std::uint64_t made_ms) {
+        return {fmt::format("{} {} {} {} {} {}", is_marker, record.size(), record.etag(),
+                            static_cast<int>(record.retention()), record.retain_until_ms(),
+                            static_cast<int>(record.legal_hold())),
+                made_ms, record.sequence()};
     }
 
-    static void add_version(std::string_view row, std::string_view value, State& state) {
+    void add_version(std::string_view row, std::string_view value, const DateMap& dates,
+                     State& state) const {
         proto::Version version;
         version.ParseFromString(std::string(value));
         Record record;
@@ -72,7 +109,8 @@ class FeedReplay {
         record.set_key(split_keyed_row(row).value_or(KeyedRow()).key);
         record.set_version_id(version.version_id());
         record.set_origin_version(version.origin().version());
-        record.set_time_ms(first_made_stamp_of(version));
+        record.set_sequence(next_ - 1);
+        record.set_time_ms(dates.date_of(first_made_stamp_of(version)));
         record.set_size(version.size());
         record.set_etag(version.etag());
         record.set_retention(version.retention().mode());
@@ -80,10 +118,10 @@ class FeedReplay {
         record.set_legal_hold(version.legal_hold());
         normalize_record(&record);
         state.versions[place_of(record)] =
-            facts_of(record, version.delete_marker(), record.time_ms());
+            version_of(record, version.delete_marker(), record.time_ms());
     }
 
-    static State state_in(const View& view) {
+    [[nodiscard]] State state_in(const View& view) const {
         State state;
         const auto buckets = view.buckets(std::nullopt, "", "", 100'000).value();
         for (const proto::Bucket& bucket : buckets) {
@@ -100,7 +138,10 @@ class FeedReplay {
         }
         const std::string all = table_prefix(Table::kVersion);
         const auto it = view.rows().iterate_below(after_prefix(all));
-        for (it->seek(all); it->valid(); it->next()) add_version(it->key(), it->value(), state);
+        const DateMap dates = view.times().value().dates;
+        for (it->seek(all); it->valid(); it->next()) {
+            add_version(it->key(), it->value(), dates, state);
+        }
         return state;
     }
 
@@ -131,9 +172,9 @@ class FeedReplay {
                 const bool is_marker = record.kind() == Record::MARKER_PUT;
                 const bool is_foreign = record.cause() == proto::CAUSE_IMPORT ||
                                         record.cause() == proto::CAUSE_REPLICATION;
-                const std::string facts =
-                    facts_of(record, is_marker, is_foreign ? record.made_ms() : record.time_ms());
-                const bool is_new = state_.versions.insert_or_assign(place, facts).second;
+                const Version version =
+                    version_of(record, is_marker, is_foreign ? record.made_ms() : record.time_ms());
+                const bool is_new = state_.versions.insert_or_assign(place, version).second;
                 return is_new == (record.replaced_ms() == 0);
             }
             case Record::OBJECT_DELETED:
@@ -142,7 +183,7 @@ class FeedReplay {
             case Record::RETENTION:
             case Record::LEGAL_HOLD:
                 return !state_.versions
-                            .insert_or_assign(place, facts_of(record, false, record.made_ms()))
+                            .insert_or_assign(place, version_of(record, false, record.made_ms()))
                             .second;
             default:
                 return true;
