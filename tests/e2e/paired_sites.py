@@ -59,9 +59,10 @@ def paired_sites(*flags):
 
 def said(node, line, code=0, stdin=subprocess.DEVNULL, **variables):
     """What a verb prints; with its errors, if it is to fail."""
+    env = {k: v for k, v in environment(node.binary).items() if "proxy" not in k.lower()}
     run = subprocess.run(
         [node.binary, *line.split(), "-data-dir", node.data_dir],
-        env={k: v for k, v in environment().items() if "proxy" not in k.lower()} | variables,
+        env=env | variables,
         stdin=stdin,
         capture_output=True,
         timeout=CLI_LIMIT_S,

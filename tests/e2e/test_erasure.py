@@ -85,6 +85,9 @@ def test_one_more_than_m_gives_clear_errors(tmp_path, size, profile, m):
         assert refused, "more shards are lost than parity can make up for"
         for node in victims:
             node.start(wait=False)
+        # After so short an absence the leader may still count them as up.
+        for node in victims:
+            node.wait_ready()
         cluster.wait_redundant()
         for node in cluster.nodes:
             read_all(node, stored)

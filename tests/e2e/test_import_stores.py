@@ -6,6 +6,7 @@ import json
 import os
 import re
 import subprocess
+import time
 from pathlib import Path
 
 import pytest
@@ -289,11 +290,21 @@ def fill_ceph(s3):
     s3.put_object(**at, Body=b"first", Metadata={"by": "ada"}, Tagging="year=2020")
     s3.delete_object(**at)
     at["VersionId"] = s3.put_object(**at, Body=b"second")["VersionId"]
+    time.sleep(1)  # so that the lock is set in a later second: see versions_in_ceph()
     s3.put_object_retention(**at, Retention={"Mode": "COMPLIANCE", "RetainUntilDate": "2035-01-01"})
     for key, first in ("plain", 6 * MIB), ("tagged", 5 * MIB):
         at |= {"Key": key, "VersionId": put_in_parts(s3, "records", key, [first, 7])["VersionId"]}
     s3.put_object_tagging(**at, Tagging={"TagSet": [{"Key": "in", "Value": "parts"}]})
     s3.put_object_legal_hold(**at, LegalHold={"Status": "ON"})
+
+
+def versions_in_ceph(s3, bucket):
+    """Ceph moves the Last-Modified header when a version gets tags or a lock. Its listing keeps the
+    date of the write, and that is the date which an import takes."""
+    found = versions_in(s3, bucket)
+    for version in found["Versions"]:
+        version["LastModified"] = version["listed"]
+    return found
 
 
 @pytest.mark.long
@@ -303,7 +314,7 @@ def test_from_ceph(fresh, tmp_path):
         fill_ceph(there)
         job = job_of(fresh, "-from", old.url, keys=keys)
         assert (job["source_kind"], job["counts"]["equal"]) == ("Ceph", 1111)
-        assert versions_in(here, "records") == versions_in(there, "records")
+        assert versions_in(here, "records") == versions_in_ceph(there, "records")
         assert job["counts"]["locked"] == 2
         pages = here.get_paginator("list_objects_v2").paginate(Bucket="odd")
         etags = dict(pages.search("Contents[].[Key, ETag]"))
@@ -316,4 +327,4 @@ def test_from_ceph(fresh, tmp_path):
         there.put_object(Bucket="records", Key="shared", ACL="public-read")
         words = "-from", old.url, "-bucket", "records", "-mirror", "-force"
         assert is_complete_only_with(fresh, "acls", *words, keys=keys)
-        assert versions_in(here, "records") == versions_in(there, "records")
+        assert versions_in(here, "records") == versions_in_ceph(there, "records")
