@@ -18,6 +18,7 @@ def test_recover_cluster(page, lab, server):
     second.follow(start)
     first.follow(give_up, answers=["y"], wait_s=60)
     assert_serves(first)
+    second.run("curl -f http://127.0.0.1:10000/readyz", wait_s=60)
     for node in first, second:
         node.follow(page["-drop-unknown"], answers=["yes"])
     first.run("hamster status -check", wait_s=120)
