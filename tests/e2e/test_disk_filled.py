@@ -6,6 +6,7 @@ import contextlib
 import errno
 import hashlib
 import os
+import signal
 import subprocess
 import threading
 
@@ -56,10 +57,17 @@ def take_every_byte(node):
 
 
 def take_what_is_free(node, but=MIB):
-    """In one step: not what the reserve gives meanwhile. The node may be writing a little."""
-    space = os.statvfs(node.data_dir)
-    with open(filler_of(node), "ab") as filler:
-        os.posix_fallocate(filler.fileno(), filler.tell(), space.f_bavail * space.f_frsize - but)
+    """Not what the reserve gives meanwhile. The node is paused, because the allocation takes a
+    moment: a node that looked in between would give too little, and would have no reason for more.
+    """
+    node.signal(signal.SIGSTOP)
+    try:
+        space = os.statvfs(node.data_dir)
+        with open(filler_of(node), "ab") as filler:
+            free = space.f_bavail * space.f_frsize
+            os.posix_fallocate(filler.fileno(), filler.tell(), free - but)
+    finally:
+        node.signal(signal.SIGCONT)
 
 
 def reserve_of(node):
