@@ -232,8 +232,8 @@ TSAN = [
     ),
 ]
 ARM64_TARGETS = "hamster base_test erasure_test erasure_oracle_test crypto_test"
+INSTALL_ARM64_LIBRARIES = Step(ARM64_LIBRARIES, PROCESSES, "scripts/setup arm64")
 ARM64 = [
-    Step(ARM64_LIBRARIES, PROCESSES, "scripts/setup arm64"),
     build(ARM64_BINARIES, RELEASE, "arm64", ARM64_TARGETS, ARM64_LIBRARIES),
     processes("arm64 under qemu", f"-n {JOBS} -m arm64", "tests/e2e", 5, ARM64_BINARIES),
 ]
@@ -252,7 +252,8 @@ TIDY = [Step("clang-tidy with all checks", RELEASE, "scripts/lint --all", minute
 
 # In the order in which they begin, lane by lane.
 STEPS = [BUILD_BINARY, INSTALL_CLIENTS, *UNIT, *SIM, *COST, *REAL]
-STEPS += [INSTALL_PROGRAMS, *E2E, *COMPAT, *CONSOLE, *GUIDES]
+# The long tests leave CPU time, so nothing that a build needs may wait behind them.
+STEPS += [INSTALL_PROGRAMS, INSTALL_ARM64_LIBRARIES, *E2E, *COMPAT, *CONSOLE, *GUIDES]
 STEPS += SLOW_UNIT + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY
 
 LAYERS = {
