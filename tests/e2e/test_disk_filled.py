@@ -193,11 +193,12 @@ def test_the_first_write_succeeds_after_the_index_has_found_no_space(on_small_di
 
 def delete_until_the_log_has_a_new_file(node):
     client = node.client()
-    # A file of the log has 16 MiB here, and each of these requests writes 200 KB to it.
+    # A file of the log has 16 MiB here, and each of these requests writes 250 KB to it. They stop
+    # well before the middle of the second file, where the log would ask for a third.
     keys = "".join(f"<Object><Key>{n}{'k' * 1000}</Key></Object>" for n in range(200))
     body = f"<Delete><Quiet>true</Quiet>{keys}</Delete>".encode()
     digest = {"content-md5": base64.b64encode(hashlib.md5(body).digest()).decode()}
-    for _ in range(100):
+    for _ in range(85):
         status, _, answer = client.request("POST", "/records", {"delete": ""}, digest, body)
         assert status == 200 and b"<Error>" not in answer, answer[:300]
     assert reserve_of(node) < 16 * MIB

@@ -44,11 +44,13 @@ def test_peers_and_an_old_disk_beside_the_node_that_came_back_empty(lab, server)
     first, second, third = three_peers(lab, server, lambda lab: lab.after("install"))
     second.run("systemctl stop hamster; cp -a /var/lib/hamster /mnt/old; rm -r /var/lib/hamster/*")
     second.run("systemctl start hamster")
-    third.run("systemctl stop hamster")  # the old member cannot leave meanwhile
+    third.run("systemctl stop hamster")  # so that the old member is needed
     serve = Page("cluster")["/mnt/old"]
     second.follow(serve, replace={"-no-s3": "-no-s3 > /root/old.log 2>&1 &"})
     try:
-        first.run("hamster status | grep '^n2.old-.* n2.example.com:7950'", wait_s=60)
+        # `status` may never show it there: with so few shards it leaves within a moment.
+        known = "the cluster knows this node as n2.old-.* at n2.example.com:7950"
+        second.run(f"grep '{known}' /root/old.log", wait_s=60)
     finally:
         print(second.read("/root/old.log"))
     third.run("systemctl start hamster")
