@@ -61,4 +61,5 @@ def wired_cluster(tmp_path, first_binary=None):
         for node in others:
             node.start(token=first.token())
         cluster.wait_voters(3)
+        cluster.wait_placed()
         yield cluster
