@@ -24,6 +24,12 @@ ln -s /proc/self/fd/2 /dev/stderr
 mount --make-rshared /
 mount -a || true
 """
+# systemd refuses the sixth start of a service within ten seconds. A test can be that fast, but a
+# reader cannot.
+NO_START_LIMIT = """
+mkdir -p /etc/systemd/system.conf.d
+printf '[Manager]\\nDefaultStartLimitIntervalSec=0\\n' > /etc/systemd/system.conf.d/tests.conf
+"""
 OF_ROOT = {"HOME": "/root", "USER": "root", "LANG": "C.UTF-8", "AWS_EC2_METADATA_DISABLED": "true"}
 # Ends a block at the first command that fails, but not the shell.
 STOP_AT_FAILURE = "trap 'failed=$?; trap - ERR; return $failed' ERR\n"
@@ -173,6 +179,7 @@ class Machine:
             f"echo '127.0.0.1 localhost\n{NAMES}' > /etc/hosts\n"
             "rm -f /etc/apt/sources.list /etc/apt/sources.list.d/debian.*; : > /etc/resolv.conf\n"
             + "".join(disk.mknod for disk in self.disks.values())
+            + NO_START_LIMIT
             + BEFORE_SYSTEMD
         )
         self.new_shell()

@@ -51,7 +51,8 @@ def test_vault(server):
     token = re.search(r"(?m)^token +(\S+)", server.follow(*page.section("Vault")))[1]
     server.run(f"printf '%s\\n' VAULT_TOKEN={token} {ca} >> /etc/hamster/hamster.env")
     server.configure(page["master-key-vault"], replace={"HOST:PORT": "127.0.0.1:8200"})
-    assert "Vault" in server.run("systemctl restart hamster; hamster kms key list")
+    server.run("systemctl restart hamster")
+    server.run("hamster kms key list | grep Vault", wait_s=30)  # The key is made after the start.
     server.run("hamster encrypt -existing; systemctl restart hamster")
     assert server.run(READ) == "hello\n"
     server.run("hamster status -check", wait_s=30)
