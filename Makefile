@@ -6,7 +6,8 @@ SEED ?= 1
 MINUTES ?= 30
 TEST = scripts/test $(if $(filter-out 0,$(ANEW)),--anew)
 CORPUS = build/release/hamster-sim --corpus tests/simulation/corpus --jobs $(JOBS)
-export JOBS PREFIX DESTDIR
+# Export no default: variables are inputs of the tests, so `make test` and `scripts/test` would not
+# share their results. make itself passes on the variables of its command line.
 
 .PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-guides test-asan test-tsan test-arm64
 .PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim hunt seeds cost dist release install uninstall clean

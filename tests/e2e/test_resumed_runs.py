@@ -147,6 +147,13 @@ def test_a_change_repeats_the_steps_that_depend_on_it(clone, change, again):
     assert clone.test(change) == ["build", *again]
 
 
+def test_make_and_the_script_share_their_results(clone):
+    clone.write("source", 'getenv("JOBS"), getenv("PREFIX")')
+    assert clone.test() == ALL
+    assert clone.run("scripts/test --keep-going gate") == ["build"]
+    assert clone.run("make -o tools test JOBS=7") == ALL
+
+
 def test_nothing_counts_for_another_binary_of_the_same_name(clone):
     clone.test("echo 1 > build/other; HAMSTER=build/other")
     assert clone.test("echo 2 > build/other; HAMSTER=build/other") == ALL
