@@ -359,6 +359,23 @@ TEST(SeveralDisks, ABodyThatFillsADiskIsToldWhetherToComeAgain) {
     run(1, 3, fill_disks_under_bodies);
 }
 
+// A lone node reads the layout only when it writes, and it does not write what it has refused.
+Task<void> lay_around_a_full_disk(SimCluster* cluster) {
+    cluster->network.is_lone = true;
+    SimNode* const node = cluster->node(1);
+    const std::vector<base::DiskId> disks = cluster->all_disks();
+    co_await cluster->lay_disks(1, 1, {disks.begin(), disks.begin() + 2});
+    runtime::sim::Volume& volume = cluster->volume(1, 2);
+    volume.set_faults({.capacity_bytes = volume.allocated_bytes()});
+    for (int tries = 0; tries < 6; ++tries) (void)co_await node->store(1, kLong, kLong);
+    EXPECT_TRUE(node->objects->refuses_bodies());
+
+    co_await cluster->lay_disks(1, 1, disks);
+    EXPECT_FALSE(node->objects->refuses_bodies());
+    co_await put(cluster, kLong);
+}
+TEST(SeveralDisks, ANewLayoutEndsTheRefusalOfBodies) { run(1, 3, lay_around_a_full_disk); }
+
 TEST(SeveralDisks, GoldenBytesOfRequests) {
     base::DiskId disk;
     disk.raw.fill(std::byte{'d'});

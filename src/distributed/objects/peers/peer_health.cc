@@ -100,7 +100,11 @@ bool PeerHealth::lacks_space(const LayoutTable& table) const {
 bool PeerHealth::refuses_bodies() const {
     if (!node_->disks.has_full()) return false;
     const auto table = layout_->cached();
-    return table == nullptr ? !node_->is_spread() : lacks_space(*table);
+    if (table == nullptr) return !node_->is_spread();
+    if (!lacks_space(*table)) return false;
+    // On a lone node only writes refresh the cache, so an outdated table would refuse them forever.
+    const auto layout = node_->metadata->here().layout();
+    return !layout || layout->version() <= table->version();
 }
 
 ProbeReply PeerHealth::intake() const {
