@@ -90,7 +90,8 @@ std::optional<Error> Proposer::level_error_of(const Proposal& proposal) const {
 
 // All retries have one request id, so the command takes effect only once.
 Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
-    if (!proposal->has_request_id()) {
+    const bool mints_id = !proposal->has_request_id();
+    if (mints_id) {
         const auto id = mint_request_id(dependencies_.clock->stamp_now(),
                                         context_->control->random.id<base::RequestId>());
         proposal->set_request_id(std::string(id.view()));
@@ -101,6 +102,12 @@ Task<Result<Answer>> Proposer::propose_until_known(Proposal* proposal) {
     std::uint32_t refusals = 0;
     for (;;) {
         auto answer = co_await attempt(proposal);
+        // A caller that has brought no id would take this for a refusal of its command.
+        if (answer && mints_id && answer->status() == Answer::REQUEST_EXPIRED) {
+            base::reached("meta.minted-id-expired");
+            co_return fail(may_have_happened ? Code::kUnknownOutcome : Code::kUnavailable,
+                           "the cluster's time has leapt forward during the request: try again");
+        }
         if (answer) co_return answer;
         const Error error = answer.error();
         if (error.code == Code::kNoSpace && std::exchange(may_make_room, false)) {
