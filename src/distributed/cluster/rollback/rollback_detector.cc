@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/reached.h"
 #include "cluster/rollback/own_runs.h"
 #include "cluster/rollback/rollback_file.h"
 #include "raft/log_hashes.h"
@@ -87,10 +88,10 @@ void RollbackDetector::start() {
                .is_chore = true,
                .every = kRollbackCheckEvery,
                .step = [this](jobs::Job*) { return send_progress_to_all(); }});
-    jobs_.add({.name = "witness-store",
-               .is_chore = true,
-               .every = kStoreRollbackFileEvery,
-               .step = [this](jobs::Job*) { return keep_stored(); }});
+    store_job_ = jobs_.add({.name = "witness-store",
+                            .is_chore = true,
+                            .every = kStoreRollbackFileEvery,
+                            .step = [this](jobs::Job*) { return keep_stored(); }});
     log_hash_fetcher_.start(&jobs_);
 }
 
@@ -142,6 +143,7 @@ bool RollbackDetector::allows_incoming(const NodeId& from, const proto::RaftMess
     if ((check.is_under_way || check.run != theirs.run()) && peer_history_.peers().contains(from)) {
         before = peer_history_.peers().at(from).heard;
     }
+    const std::optional<std::uint64_t> life_before = known_life(from);
     const Finding finding = peer_history_.check_stamp(from, theirs, core());
     if (finding == Finding::kSelfRolledBack) {
         suspect_self(from, theirs);
@@ -150,6 +152,14 @@ bool RollbackDetector::allows_incoming(const NodeId& from, const proto::RaftMess
     if (theirs.wants_answer() || (has_body && finding == Finding::kSenderRolledBack))
         send_progress(from, false);
     if (finding == Finding::kSenderRolledBack) return false;
+    // The disks that a rejoined member has given up may come back, with its former metadata. This
+    // node must recognize that even after a power cut, or the member could vote with both states.
+    if (life_before && known_life(from) > life_before) {
+        base::reached("cluster.rejoin-of-peer-is-stored");
+        unstored_rejoins_.insert(from);
+        store_job_->wake();
+    }
+    if (unstored_rejoins_.contains(from)) return false;
     diverged_.erase(from);
     if (message.vote_reply().is_weak()) weak_at_[from] = now();
     if (is_checked(from, theirs)) {
@@ -160,6 +170,12 @@ bool RollbackDetector::allows_incoming(const NodeId& from, const proto::RaftMess
     // check has ended.
     if (before && before->has_mark() && !before->is_parted()) peer_history_.remember(from, *before);
     return false;
+}
+
+std::optional<std::uint64_t> RollbackDetector::known_life(const NodeId& peer) const {
+    const auto found = peer_history_.peers().find(peer);
+    if (found == peer_history_.peers().end() || !found->second.heard.has_mark()) return {};
+    return found->second.heard.mark().life();
 }
 
 bool RollbackDetector::has_diverged(const NodeId& node) const {
@@ -223,7 +239,11 @@ jobs::Step RollbackDetector::keep_stored() {
         }
         checks_[self_].is_under_way = false;
     }
-    CO_TRY(co_await store());
+    // Their messages pass after a failure too, or a full disk would keep them out of the cluster.
+    const std::set<NodeId> rejoins = unstored_rejoins_;
+    const Result<void> stored = co_await store();
+    for (const NodeId& peer : rejoins) unstored_rejoins_.erase(peer);
+    CO_TRY(stored);
     co_return jobs::Next::idle();
 }
 
