@@ -22,6 +22,7 @@ from bodies import MIB, content
 from every_kind import EveryKind, ask
 from hamster_process import BINARY, ROOT
 from ports import fixed_ports
+from protobuf_fields import fields_of
 from test_released_data import PORTS, contents, open_whole
 
 from cluster import Cluster, Node, all_there, hamster, wait_for
@@ -186,29 +187,6 @@ def test_it_opens_what_releases_wrote_on_x86_64(archive, tmp_path):
 # ---- a mixed cluster ----------------------------------------------------------------------------
 
 UNSUMMED_TABLES = b"eq+>#"  # docs/formats/keyspace.md
-
-
-def fields_of(message):
-    """(number, value) of a protobuf message."""
-    at = 0
-
-    def varint():
-        nonlocal at
-        value = shift = 0
-        while True:
-            value |= (message[at] & 0x7F) << shift
-            at, shift = at + 1, shift + 7
-            if message[at - 1] < 0x80:
-                return value
-
-    while at < len(message):
-        number, kind = divmod(varint(), 8)
-        if kind == 0:
-            yield number, varint()
-        else:
-            size = varint() if kind == 2 else {1: 8, 5: 4}[kind]
-            at += size
-            yield number, message[at - size : at]
 
 
 def rows_of(node, file):

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from hamster_process import BINARY, environment
+from protobuf_fields import fields_of
 
 from cluster import Cluster, all_there, hamster, wait_for
 
@@ -204,6 +205,26 @@ def test_one_member_loses_its_metadata_and_keeps_its_shards(tmp_path):
         second.kill()
         wait_for("a leader", founder.members)
         all_there(founder, stored)
+
+
+def highest_stored_life(node):
+    """Of all members in its cluster.witness: see Witnessed in raft.proto."""
+    stored = Path(node.data_dir, "cluster.witness").read_bytes()[8:]
+    members = (dict(fields_of(value)) for number, value in fields_of(stored) if number == 6)
+    marks = (dict(fields_of(member[2])).get(3, b"") for member in members)
+    return max(dict(fields_of(mark)).get(1, 0) for mark in marks)
+
+
+def test_a_rejoin_is_on_the_leaders_disk_before_the_node_serves(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        leader, node, life = cluster.leader(), cluster.followers()[0], 0
+        for _ in range(3):  # A single round may meet the periodic write of the file.
+            node.kill()
+            lose_metadata(node)
+            node.start()
+            before, life = life, highest_stored_life(leader)
+            assert life > before
+            cluster.wait_voters(3)
 
 
 @pytest.mark.full
