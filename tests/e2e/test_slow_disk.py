@@ -60,6 +60,10 @@ def test_a_slowed_disk_is_named_and_avoided(tmp_path: Path, disk: str) -> None:
         with slowed(disk, 0.4):
             wait_for(slow.log, lambda: metric(slow, SLOW) == 1)
             assert "this node is degraded: its disk is slow: a small write takes" in slow.log()
+            # The verdict is stored by the next probe, which the kill below must not precede.
+            probe = Path(slow.data_dir, "disk.probe")
+            before = probe.read_bytes()
+            wait_for("the next probe", lambda: probe.read_bytes() != before)
             wait_for("the reason", lambda: "its disk is slow" in others[0].verb("status").stdout)
             wait_for("another leader", lambda: cluster.leader(others[0]) in others)
             wait_for("bodies that go around it", is_avoided)
