@@ -306,5 +306,32 @@ TEST(PeerHistory, ANodeThatReturnedWithoutItsMetadataIsNotFromThePast) {
               "09020000000000000010011a02084622020846320d09010000000000000010011a00");
 }
 
+TEST(PeerHistory, AMemberThatHasMissedARejoinRecognizesTheFormerMetadata) {
+    Scene scene(1, 3, 3);
+    PeerHistory leader;
+    PeerHistory absent;
+    PeerHistory former;
+    PeerHistory returned;
+    leader.begin_run(1, 0, {});
+    absent.begin_run(2, 0, {});
+    former.begin_run(3, 0, {});
+    returned.begin_run(4, 70, {});
+    const auto send = [&scene](PeerHistory& sender, std::uint8_t from, PeerHistory& receiver,
+                               std::uint8_t to) {
+        proto::Standing standing;
+        EXPECT_TRUE(sender.stamp(node_id(to), scene.core(from), &standing));
+        return receiver.check_stamp(node_id(from), standing, scene.core(to));
+    };
+    using enum PeerHistory::Finding;
+    ASSERT_EQ(send(former, 3, absent, 2), kNothing);
+    ASSERT_EQ(send(returned, 3, leader, 1), kNothing);
+    ASSERT_EQ(send(leader, 1, absent, 2), kNothing);
+    EXPECT_EQ(send(former, 3, absent, 2), kSenderRolledBack);
+    EXPECT_EQ(send(absent, 2, former, 3), kSelfRolledBack);
+    EXPECT_EQ(send(absent, 2, returned, 3), kNothing);
+    EXPECT_EQ(send(returned, 3, absent, 2), kNothing);
+    EXPECT_EQ(absent.rejoins(), 1U);
+}
+
 }  // namespace
 }  // namespace hamster::raft::past_test

@@ -1,5 +1,6 @@
 #include "raft/peer_history.h"
 
+#include <string>
 #include <utility>
 
 namespace hamster::raft {
@@ -49,6 +50,14 @@ bool PeerHistory::stamp(const NodeId& to, const Core& core, proto::Standing* out
     put_mark(life_, now, out->mutable_now());
     out->set_kept(core.kept().value);
     if (peer.heard.has_mark()) *out->mutable_yours() = peer.heard;
+    // The disks that a rejoined member has given up may come back. Whoever gets the entry that
+    // makes it a voter again must recognize them, even if the two have not met since.
+    for (const auto& [id, other] : peers_) {
+        if (id == to || other.heard.mark().life() == 0 || !core.members().contains(id)) continue;
+        proto::Standing::Rejoined& rejoined = *out->add_rejoined();
+        rejoined.set_node_id(std::string(id.view()));
+        rejoined.set_life(other.heard.mark().life());
+    }
     return true;
 }
 
@@ -58,6 +67,7 @@ PeerHistory::Finding PeerHistory::check_stamp(const NodeId& from, const proto::S
     if (shows_own_rollback(theirs.yours(), peer, core)) return Finding::kSelfRolledBack;
     if (is_rolled_back(theirs, peer.heard)) return Finding::kSenderRolledBack;
     note(theirs, &peer);
+    for (const proto::Standing::Rejoined& rejoined : theirs.rejoined()) note_rejoin(rejoined);
     peer.agreed_end = core.log().last().index;
     return Finding::kNothing;
 }
@@ -74,6 +84,7 @@ void PeerHistory::note(const proto::Standing& theirs, Peer* peer) {
     proto::Heard& heard = peer->heard;
     const bool is_further = !heard.has_mark() || rank_of(theirs.now()) > rank_of(heard.mark());
     if (is_further || heard.run() != theirs.run()) ++changes_;
+    if (theirs.now().life() > heard.mark().life()) ++rejoins_;
     if (is_further) *heard.mutable_mark() = theirs.now();
     heard.set_run(theirs.run());
     heard.set_turn(theirs.turn());
@@ -83,6 +94,16 @@ void PeerHistory::note(const proto::Standing& theirs, Peer* peer) {
     if (theirs.yours().run() != run_) return;
     peer->echoed = mark_in(theirs.yours().mark());
     if (theirs.yours().turn() == peer->turn) ++peer->turn;
+}
+
+void PeerHistory::note_rejoin(const proto::Standing::Rejoined& rejoined) {
+    const auto id = NodeId::from_bytes(rejoined.node_id());
+    if (!id || rejoined.life() <= peers_[*id].heard.mark().life()) return;
+    proto::Heard& heard = peers_[*id].heard;
+    heard.Clear();
+    heard.mutable_mark()->set_life(rejoined.life());
+    ++changes_;
+    ++rejoins_;
 }
 
 bool PeerHistory::is_told(const NodeId& peer, const Core& core) const {

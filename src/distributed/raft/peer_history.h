@@ -59,17 +59,21 @@ class PeerHistory {
     [[nodiscard]] std::uint64_t life() const { return life_; }
     // Rises whenever something was received that should be persisted.
     [[nodiscard]] std::uint64_t changes() const { return changes_; }
+    // Rises whenever this node learns that a peer has returned without its metadata.
+    [[nodiscard]] std::uint64_t rejoins() const { return rejoins_; }
 
   private:
     [[nodiscard]] bool shows_own_rollback(const proto::Heard& ours, const Peer& peer,
                                           const Core& core) const;
     void note(const proto::Standing& theirs, Peer* peer);
+    void note_rejoin(const proto::Standing::Rejoined& rejoined);
 
     std::uint64_t run_ = 0;
     std::uint64_t life_ = 0;
     Mark start_;
     std::map<NodeId, Peer> peers_;
     std::uint64_t changes_ = 0;
+    std::uint64_t rejoins_ = 0;
 };
 
 }  // namespace hamster::raft

@@ -143,7 +143,6 @@ bool RollbackDetector::allows_incoming(const NodeId& from, const proto::RaftMess
     if ((check.is_under_way || check.run != theirs.run()) && peer_history_.peers().contains(from)) {
         before = peer_history_.peers().at(from).heard;
     }
-    const std::optional<std::uint64_t> life_before = known_life(from);
     const Finding finding = peer_history_.check_stamp(from, theirs, core());
     if (finding == Finding::kSelfRolledBack) {
         suspect_self(from, theirs);
@@ -154,28 +153,24 @@ bool RollbackDetector::allows_incoming(const NodeId& from, const proto::RaftMess
     if (finding == Finding::kSenderRolledBack) return false;
     // The disks that a rejoined member has given up may come back, with its former metadata. This
     // node must recognize that even after a power cut, or the member could vote with both states.
-    if (life_before && known_life(from) > life_before) {
+    if (peer_history_.rejoins() != stored_rejoins_) {
         base::reached("cluster.rejoin-of-peer-is-stored");
-        unstored_rejoins_.insert(from);
         store_job_->wake();
-    }
-    if (unstored_rejoins_.contains(from)) return false;
-    diverged_.erase(from);
-    if (message.vote_reply().is_weak()) weak_at_[from] = now();
-    if (is_checked(from, theirs)) {
-        if (from == core().leader()) leaders_all_kept_ = theirs.all_kept();
-        return has_body;
+    } else {
+        diverged_.erase(from);
+        if (message.vote_reply().is_weak()) weak_at_[from] = now();
+        if (is_checked(from, theirs)) {
+            if (from == core().leader()) leaders_all_kept_ = theirs.all_kept();
+            return has_body;
+        }
     }
     // The record of the peer's earlier run is the evidence for the check, so it is kept until the
-    // check has ended.
-    if (before && before->has_mark() && !before->is_parted()) peer_history_.remember(from, *before);
+    // check has ended. A rejoin of the peer voids that record.
+    const bool is_same_life = before && before->mark().life() == theirs.now().life();
+    if (is_same_life && before->has_mark() && !before->is_parted()) {
+        peer_history_.remember(from, *before);
+    }
     return false;
-}
-
-std::optional<std::uint64_t> RollbackDetector::known_life(const NodeId& peer) const {
-    const auto found = peer_history_.peers().find(peer);
-    if (found == peer_history_.peers().end() || !found->second.heard.has_mark()) return {};
-    return found->second.heard.mark().life();
 }
 
 bool RollbackDetector::has_diverged(const NodeId& node) const {
@@ -239,10 +234,10 @@ jobs::Step RollbackDetector::keep_stored() {
         }
         checks_[self_].is_under_way = false;
     }
-    // Their messages pass after a failure too, or a full disk would keep them out of the cluster.
-    const std::set<NodeId> rejoins = unstored_rejoins_;
+    // Messages pass after a failure too, or a full disk would keep this node out of the cluster.
+    const std::uint64_t rejoins = peer_history_.rejoins();
     const Result<void> stored = co_await store();
-    for (const NodeId& peer : rejoins) unstored_rejoins_.erase(peer);
+    stored_rejoins_ = rejoins;
     CO_TRY(stored);
     co_return jobs::Next::idle();
 }

@@ -14,8 +14,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -73,8 +71,6 @@ class RollbackDetector final : public RaftFilter {
     void retain_hashes_for_slowest();
     jobs::Step send_progress_to_all();
     void send_progress(const NodeId& to, bool wants_answer);
-    // The highest life that was received from the peer; nullopt if nothing was.
-    [[nodiscard]] std::optional<std::uint64_t> known_life(const NodeId& peer) const;
     jobs::Step keep_stored();
     runtime::Task<Result<void>> store();
 
@@ -118,8 +114,7 @@ class RollbackDetector final : public RaftFilter {
     bool is_blocking_raft_ = false;     // this node may be rolled back, so no Raft message passes
     bool is_stored_ = true;             // `file_` is on disk, except for changes of `peer_history_`
     std::uint64_t stored_changes_ = 0;  // of peer_history_
-    // Members that have rejoined without their metadata since the last attempt to store `file_`.
-    std::set<NodeId> unstored_rejoins_;
+    std::uint64_t stored_rejoins_ = 0;  // of peer_history_, at the last attempt to store `file_`
     std::shared_ptr<jobs::Job> store_job_;
     runtime::Semaphore one_store_{1};
     std::uint64_t all_kept_ = 0;          // the lowest committed index that any member has reported
