@@ -191,6 +191,39 @@ def test_a_voter_that_has_lost_its_log_does_not_prevent_a_recovery(tmp_path):
         all_there(whole, stored)
 
 
+@pytest.mark.parametrize("loss", ["damaged", "missing"])
+def test_the_last_voter_is_recovered_without_its_vote_file(tmp_path, loss):
+    with Cluster(tmp_path) as cluster:
+        cluster.wait_profile("2+1")
+        last, second = cluster.leader(), cluster.followers()[0]
+        stored = fill(last)
+        for node in cluster.nodes:
+            node.kill()
+        vote = Path(last.data_dir, "meta", "vote")
+        if loss == "damaged":
+            vote.write_bytes(b"rot" + vote.read_bytes()[3:])
+        else:
+            vote.unlink()
+        lose_metadata(second)
+        assert "meta/vote could not be used" in recovered(last)
+        last.start()
+        second.start()
+        wait_metadata(second)
+        all_there(last, stored)
+
+
+def test_a_lost_vote_is_left_alone_while_the_others_have_a_leader(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        cluster.wait_voters(3)
+        node = cluster.followers()[0]
+        node.kill()
+        vote = Path(node.data_dir, "meta", "vote")
+        vote.write_bytes(b"rot")
+        run = recover(node, "-force")
+        assert run.returncode == 1 and "start this node instead" in run.stderr, run
+        assert vote.read_bytes() == b"rot"
+
+
 def test_one_member_loses_its_metadata_and_keeps_its_shards(tmp_path):
     with Cluster(tmp_path) as cluster:
         cluster.wait_profile("2+1")

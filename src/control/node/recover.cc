@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reason.h"
 #include "cluster/identity/epoch.h"
 #include "cluster/membership/survey.h"
 #include "cluster/trust/trust.h"
+#include "meta/recovery/vote_renewal.h"
 #include "node/disks/open_disk.h"
 #include "node/inventory.h"
 #include "node/sealing.h"
@@ -216,6 +218,21 @@ Task<Result<RecoveryPlan>> ask_others(runtime::World* control, Draft draft, prot
     co_return judge(std::move(draft), others, self);
 }
 
+// A member with a lost vote rejoins if the others have a leader. A renewed vote would prevent that,
+// and its high term would depose the leader.
+Task<Result<void>> check_that_nobody_leads(runtime::World* control, Options options,
+                                           proto::Epoch epoch) {
+    auto known = co_await cluster::load_known_members(&control->disk);
+    Draft draft;
+    for (const proto::Node& node : known.value_or(proto::Acquaintances()).nodes()) {
+        if (const auto id = base::NodeId::from_bytes(node.node_id())) draft.nodes[*id] = node;
+    }
+    auto plan = co_await ask_others(control, std::move(draft), std::move(epoch), options.meta.self,
+                                    unsealer_of(control, options));
+    CO_TRY(plan);
+    co_return Result<void>{};
+}
+
 Result<void> count_page(const meta::View& view, const std::vector<shards::ShardInfo>& page,
                         const base::NodeId& self, const base::DiskId& disk, KeptShards* kept) {
     TRY_ASSIGN(const proto::Layout layout, view.layout());
@@ -257,6 +274,12 @@ Task<Result<RecoveryPlan>> plan_recovery(runtime::World* control, Options option
     const bool is_decided = verdict && *verdict && epoch.state() != proto::Epoch::TO_SET_ASIDE;
     Result<Draft> draft = fail(Code::kPrecondition, std::string(kHasNoMetadata));
     if (epoch.state() == proto::Epoch::TAKING_PART || is_decided) {
+        draft = co_await draft_own(control, group, disk, backup);
+    }
+    if (!draft && draft.error().reason == Reason::kVoteLost) {
+        CO_TRY(co_await check_that_nobody_leads(control, claimed.options, epoch));
+        auto renewed = co_await meta::renew_vote(control, std::string(kMetaDir), group);
+        CO_TRY(renewed);
         draft = co_await draft_own(control, group, disk, backup);
     }
     if (!backup.empty()) {

@@ -17,8 +17,8 @@ hamster_module(meta
         feed/append.cc feed/command_record.cc feed/floods.cc feed/moves.cc feed/targets.cc feed/trim.cc
         iam/apply_access.cc iam/apply_identity.cc iam/session_counts.cc
         recovery/checkpoints.cc recovery/history_reader.cc recovery/log_check.cc recovery/log_salvage.cc
-        recovery/lone_vote.cc recovery/lost_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
-        recovery/sole_voter.cc recovery/starting_points.cc
+        recovery/lost_store.cc recovery/rebuild_store.cc recovery/restore_older.cc
+        recovery/sole_voter.cc recovery/starting_points.cc recovery/vote_renewal.cc
         replica/active_store.cc replica/applier.cc replica/apply_pipeline.cc apply/decide.cc replica/checkpointer.cc replica/damage_handler.cc
         replica/flusher.cc replica/linearizable_reader.cc replica/lock_time_file.cc replica/open_group.cc
         replica/proposal.cc replica/proposer.cc replica/replica_clock.cc replica/replica_impl.cc

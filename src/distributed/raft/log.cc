@@ -106,10 +106,9 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_and_verify(
         const bool is_behind = log->durable_.term > log->vote_.term;
         *is_damaged = !is_behind && !done && done.error().code == Code::kCorrupt;
         if (is_behind) {
-            done = fail(Code::kCorrupt,
-                        fmt::format("{} is of term {}, but the log has entries of term {}; {}",
-                                    log->vote_path_, log->vote_.term.value,
-                                    log->durable_.term.value, kLostVoteAdvice));
+            done = vote_is_lost(fmt::format("{} is of term {}, but the log has entries of term {}",
+                                            log->vote_path_, log->vote_.term.value,
+                                            log->durable_.term.value));
         }
     }
     if (!done) {
@@ -161,8 +160,7 @@ runtime::Task<Result<std::unique_ptr<Log>>> Log::open_or_rejoin(runtime::World* 
 runtime::Task<Result<void>> Log::check_vote() {
     CO_TRY_ASSIGN(const std::optional<Vote> vote, co_await load_vote(&world_->disk, vote_path_));
     if (!vote && wal_->next() != 1) {
-        co_return fail(Code::kCorrupt, fmt::format("{} is missing beside a log with entries; {}",
-                                                   vote_path_, kLostVoteAdvice));
+        co_return vote_is_lost(vote_path_ + " is missing beside a log with entries");
     }
     vote_ = vote.value_or(Vote{});
     co_return Result<void>{};

@@ -5,6 +5,7 @@
 #include "base/assert.h"
 #include "base/encoding.h"
 #include "base/hash.h"
+#include "base/reason.h"
 #include "wal/retrying_read.h"
 
 namespace hamster::raft {
@@ -70,6 +71,11 @@ Result<Vote> decode_vote(std::string_view content) {
     return out;
 }
 
+std::unexpected<Error> vote_is_lost(std::string_view facts) {
+    return fail(Code::kCorrupt, Reason::kVoteLost,
+                fmt::format("{}; do not restore it from a copy", facts));
+}
+
 runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::string path) {
     auto content = co_await wal::read_file_with_retries(disk, path, kMaxFileBytes);
     if (!content && content.error().code == Code::kNotFound) {
@@ -78,8 +84,8 @@ runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::s
     auto vote = content ? decode_vote(*content) : std::unexpected(std::move(content).error());
     if (!vote) {
         Error error = std::move(vote).error();
-        if (error.code == Code::kCorrupt) error.context += fmt::format("; {}", kLostVoteAdvice);
-        co_return fail(std::move(error), path);
+        if (error.code != Code::kCorrupt) co_return fail(std::move(error), path);
+        co_return vote_is_lost(fmt::format("{}: {}", path, error.context));
     }
     co_return *vote;
 }

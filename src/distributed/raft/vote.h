@@ -31,9 +31,9 @@ std::string encode_vote(const Vote& vote);
 // Fails with kCorrupt if the content is damaged, and with kUnsupported if it is of a later version.
 Result<Vote> decode_vote(std::string_view content);
 
-// The advice in the error about a lost vote file. An older vote would let the node vote twice in
-// one term.
-inline constexpr std::string_view kLostVoteAdvice = "do not restore it from a copy";
+// The error about a vote file that cannot be used. It warns against restoring the file, because an
+// older vote would let the node vote twice in one term.
+std::unexpected<Error> vote_is_lost(std::string_view facts);
 
 // Returns nullopt if the file does not exist.
 runtime::Task<Result<std::optional<Vote>>> load_vote(runtime::Disk* disk, std::string path);

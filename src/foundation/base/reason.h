@@ -26,6 +26,9 @@ enum class Reason : std::uint8_t {
     kNoNode,       // the data directory is empty or missing
     kDataDiskFails,
     kDataDiskFull,
+    // The Raft vote file is damaged, missing or older than the log. The operator gets the advice
+    // for kMetadataDamaged.
+    kVoteLost,
     // What the operating system or RocksDB has reported.
     kDeviceError,
     kReadOnlyFileSystem,
