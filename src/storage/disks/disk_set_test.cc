@@ -124,6 +124,39 @@ TEST(DiskSet, OfTwoHistoriesInOneEraNeitherIsOverwritten) {
     }
 }
 
+TEST(DiskSet, ADiskWithAHigherRecordOfAnotherHistoryReturnsWithoutARestart) {
+    bool has_crashed = true;
+    for (std::uint64_t cut_at = 1; has_crashed; ++cut_at) {
+        SCOPED_TRACE(cut_at);
+        UsedScene scene(1, 3);
+        scene.crash();
+        const auto second = scene.volume(2).take_image();
+        const auto third = scene.volume(3).take_image();
+        for (int n = 0; n < 6; ++n) ASSERT_EQ(scene.start(), "");
+        ASSERT_EQ(scene.run(scene.put("meta", "side", "real")), "");
+        scene.crash();
+        scene.volume(1).die();
+        scene.volume(2).set_back(*second);
+        scene.volume(3).set_back(*third);
+        ASSERT_EQ(scene.start(), "");
+        ASSERT_EQ(scene.run(scene.put("meta", "side", "image")), "");
+        scene.volume(1).revive();
+        scene.machine.crash_at_io(cut_at, [&scene] { scene.crash(); });
+        const std::string error = scene.run(scene.add(1));
+        has_crashed = error == "crashed";
+        ASSERT_TRUE(has_crashed || error.empty()) << error;
+        ASSERT_EQ(scene.start(), "");
+        ASSERT_EQ(scene.run(scene.work()), "");
+        EXPECT_NE(scene.member(1).drive, nullptr);
+        std::set<std::string> kept{""};
+        for (const std::uint32_t disk : {1U, 2U}) {
+            for (const char* path : {"meta/side", "set-aside-1/meta/side"})
+                kept.insert(scene.volume(disk).durable_content(path).value_or(""));
+        }
+        EXPECT_EQ(kept, (std::set<std::string>{"", "image", "real"}));
+    }
+}
+
 TEST(DiskSet, OfTwoDisksOnlyTheOneThatRanLastStartsAlone) {
     UsedScene scene(1, 2);
     scene.volume(1).die();
@@ -269,6 +302,21 @@ TEST(DiskSet, ANodeIsACopyOnlyIfMostOfItsDisksAre) {
     for (std::uint32_t n = 1; n <= 3; ++n) ASSERT_EQ(scene.run(copy_label(&scene, n)), "");
     ASSERT_EQ(scene.start(), "");
     EXPECT_NE(scene.run(birth(&scene)), original);
+}
+
+TEST(DiskSet, ADiskThatHasSwappedPathsWithARemovedOneIsNotCalledRemoved) {
+    UsedScene scene(1, 4);
+    scene.options.paths.resize(3);
+    ASSERT_EQ(scene.run(scene.set->remove(scene.member(4).id)), "");
+    scene.crash();
+    runtime::sim::Volume& moved = scene.volume(2);
+    scene.machine.mount(path_of(2), scene.volume(4));
+    scene.machine.mount(path_of(4), moved);
+    scene.volume(3).die();
+    const std::string error = scene.start();
+    EXPECT_TRUE(error.contains("If it has moved, name it in -disks")) << error;
+    scene.options.paths.push_back(path_of(4));
+    EXPECT_EQ(scene.start(), "");
 }
 
 TEST(DiskSet, TheFirstDiskIsRemovedAndAddedAgain) {

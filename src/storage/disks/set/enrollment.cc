@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/reached.h"
 #include "disks/disk_set.h"
+#include "disks/mirror/lineage.h"
 #include "disks/set/former_disks.h"
 #include "disks/set/label_renewal.h"
 #include "disks/set/mirror_policy.h"
@@ -22,6 +24,27 @@ constexpr std::uint64_t kLabelsFromFormat = 15;
 std::unexpected<Error> refuse_path(std::string_view path, std::string_view why) {
     return fail(Code::kInvalid,
                 fmt::format("{} cannot become a disk: {}. Nothing has been changed", path, why));
+}
+
+// If the other disks were restored from a snapshot, a returning disk can have a diverged record
+// that is numbered as high as the one in use, or higher. A start could prefer that record. So the
+// label goes before the disk's metadata is set aside, or a crash would leave that record without
+// metadata. The disk then returns like any that has lost its label.
+Task<Result<void>> drop_competing_label(ScannedPath* scanned, SetRecord in_use) {
+    if (!scanned->label) co_return Result<void>{};
+    const SetRecord& its = scanned->label->record();
+    if (its.era() != in_use.era() || is_later(in_use, its) || !has_diverged(its, in_use)) {
+        co_return Result<void>{};
+    }
+    LOG_WARN("disks",
+             "{} was used after the state that the other disks have, so those were restored from a "
+             "snapshot or backup. Later changes are lost, unless `hamster history` lists them",
+             scanned->path);
+    base::reached("disks.competing-label-is-dropped");
+    CO_TRY(co_await scanned->drive->disk().remove(std::string(kLabelFile)));
+    CO_TRY(co_await scanned->drive->disk().sync_dir(""));
+    scanned->label.reset();
+    co_return Result<void>{};
 }
 
 bool is_vacant(const ScannedPath& scanned, bool may_create) {
@@ -246,6 +269,7 @@ Task<Result<void>> reattach(SetState* set, ScannedPath scanned, Entry entry) {
     if (!locked && locked.error().code == Code::kConflict) {
         locked.error().context = "it hangs: a write has not ended, and keeps it locked";
     }
+    if (locked) locked = co_await drop_competing_label(&scanned, set->quorum.record());
     auto attached_disk = locked.transform([] { return AttachedDiskPtr(); });
     if (attached_disk)
         attached_disk = co_await reattach_disk(std::move(scanned), entry, set->quorum.record());

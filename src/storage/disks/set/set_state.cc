@@ -68,13 +68,23 @@ std::string SetState::new_key() const {
 
 void SetState::note_absence(const Entry& entry, const std::vector<ScannedPath>& scanned_paths) {
     const auto there = std::ranges::find(scanned_paths, entry.path(), &ScannedPath::path);
+    const proto::SetRecord& record = quorum.record();
+    const bool has_removed_disk = there != scanned_paths.end() && there->is_of(record) &&
+                                  there->label->key() != record.set_id() &&
+                                  entry_with(record, there->label->key()) == nullptr;
+    if (has_removed_disk) {
+        absences[entry.key()] = {
+            "a disk that was removed earlier is at its path. If it has moved, name it in -disks",
+            true, true};
+        return;
+    }
     if (there == scanned_paths.end()) {
         absences[entry.key()] = {"no path has its label. If it has moved, name it in -disks", true};
         return;
     }
     const std::optional<Error>& error = there->error;
-    absences[entry.key()] = {why_no_disk(*there, quorum.record()),
-                             !error || error->code == Code::kNotFound, true};
+    absences[entry.key()] = {why_no_disk(*there, record), !error || error->code == Code::kNotFound,
+                             true};
 }
 
 Task<Result<void>> lock_drive(std::shared_ptr<runtime::Drive> drive) {
