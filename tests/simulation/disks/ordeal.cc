@@ -179,8 +179,9 @@ void Ordeal::restart() {
     }
     Bay& one = *rack_.any_of(disks_);
     Bay& other = *rack_.any_of(disks_);
+    // A node forgets the path of a disk that it has removed, and does not look there.
     const auto can_move = [this](const Bay& bay) {
-        return bay.host == &focus_ && bay.ailment == Ailment::kNone;
+        return bay.host == &focus_ && bay.ailment == Ailment::kNone && bay.wish == Wish::kStay;
     };
     if (&one != &other && can_move(one) && can_move(other)) {
         rack_.say(fmt::format("{} and {} change their paths", one.serial, other.serial));

@@ -266,10 +266,16 @@ void OperatorRun::judge_second_site() {
         rack_.report.reached("end.promoted");
         return demand("I28", [&] { return writes_.judge_promoted(second); });
     }
+    // A quota that is used up shows only when a write fails, so the last writes can raise an alarm.
+    const auto copies = [&] { return writes_.judge_copies(first(), second); };
+    if (!rack_.until_nothing_lacks(copies, std::chrono::seconds(10)).empty()) {
+        rack_.report.reached("advice.after-the-last-writes");
+        operators_.back().follow_advice();
+    }
     // Without redundancy a copy may be gone, but then a report must say so.
     const bool is_covered = std::ranges::all_of(sites_, &Site::is_within_tolerance);
     demand("I24", [&]() -> std::string {
-        std::string lack = writes_.judge_copies(first(), second);
+        std::string lack = copies();
         if (lack.empty()) rack_.report.reached("end.sites-equal");
         return is_covered || lack_of_second_site().empty() ? lack : "";
     });

@@ -99,15 +99,24 @@ void Writes::note_blobs(const Site& site) {
 void Writes::note_what_disks_hold(const Site& site) {
     note_blobs(site);
     std::map<base::BlobId, std::set<base::Slot>> slots;
+    std::set<base::BlobId> evident;
     for (const Bay* bay : site.disks()) {
         if (site.broken.contains(bay) && bay->ailment != Ailment::kReadOnly) continue;
-        for (const LyingSlice& slice : slices_on(*bay->volume))
+        // A disk that is away cannot stop a start from rolled-back metadata. When it returns, it
+        // can bring an object back only if it has metadata too.
+        const bool is_evidence = !bay->is_away() || !bay->volume->durable_names("meta/log").empty();
+        for (const LyingSlice& slice : slices_on(*bay->volume)) {
             slots[slice.shard.blob].insert(slice.shard.slot);
+            if (is_evidence) evident.insert(slice.shard.blob);
+        }
     }
     for (Write& write : writes_) {
         write.is_held = std::ranges::any_of(write.blobs, [&slots](const auto& blob) {
             return slots[blob.first].size() >= blob.second;
         });
+        write.is_evident = write.is_held && std::ranges::any_of(write.blobs, [&](const auto& blob) {
+                               return evident.contains(blob.first);
+                           });
         if (!write.is_held) rack_.say("the disks do not hold " + write.key);
     }
 }
@@ -136,7 +145,7 @@ std::string Writes::judge(const Site& site, const std::set<base::Loss>& announce
         const bool is_announced = announced.contains(base::Loss::kLaterChanges);
         if (reply.status == 404) {
             // Nothing can know of a write if all that knew of it was rolled back.
-            if (!is_announced && (write.is_held || !site.was_rolled_back))
+            if (!is_announced && (write.is_evident || !site.was_rolled_back))
                 return what + ", and no advice has announced a loss";
             rack_.report.reached(is_announced ? "loss.announced" : "loss.rolled-back");
             continue;

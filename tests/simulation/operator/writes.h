@@ -40,6 +40,7 @@ class Writes {
         std::map<base::BlobId, std::uint32_t>
             blobs{};  // with the number of shards that a read needs
         bool is_held = true;
+        bool is_evident = true;  // it is held, and a rollback has left the node a trace of it
     };
 
     S3Reply get(const Site& site, const Write& write);
