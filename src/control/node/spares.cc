@@ -24,14 +24,19 @@ namespace {
 constexpr const char* kSpareDir = "spare";
 constexpr std::size_t kMaxSpareBytes = 2U << 20U;
 
-enum class Holds : std::uint8_t { kIdentity, kKey, kCertificate, kSummed };
+enum class Holds : std::uint8_t { kIdentity, kKey, kCertificate, kCa, kSummed };
+
+Result<crypto::ClusterCa> parse_ca(std::string_view pem) {
+    TRY_ASSIGN(auto certificate, crypto::Certificate::from_pem(pem));
+    return crypto::ClusterCa::from(std::move(certificate));
+}
 
 struct SparedFile {
     std::string_view name;
     Holds holds;
 
     [[nodiscard]] bool is_credential() const {
-        return holds == Holds::kKey || holds == Holds::kCertificate;
+        return holds == Holds::kKey || holds == Holds::kCertificate || holds == Holds::kCa;
     }
     [[nodiscard]] bool is_whole(const std::string& content) const {
         if (holds == Holds::kIdentity) return parse_identity(content).has_value();
@@ -39,6 +44,7 @@ struct SparedFile {
         if (holds == Holds::kKey && cluster::is_sealed_file(content))
             return cluster::decode_sealed_file(content).has_value();
         if (holds == Holds::kKey) return crypto::SigningKey::from_pem(content).has_value();
+        if (holds == Holds::kCa) return parse_ca(content).has_value();
         return crypto::Certificate::from_pem(content).has_value();
     }
 };
@@ -46,8 +52,8 @@ struct SparedFile {
 constexpr std::array<SparedFile, 7> kSpared{{{kFormatFile, Holds::kIdentity},
                                              {cluster::kNodeKeyFile, Holds::kKey},
                                              {cluster::kNodeCertificateFile, Holds::kCertificate},
-                                             {cluster::kCaFile, Holds::kCertificate},
-                                             {cluster::kOtherCaFile, Holds::kCertificate},
+                                             {cluster::kCaFile, Holds::kCa},
+                                             {cluster::kOtherCaFile, Holds::kCa},
                                              {cluster::kKnownMembersFile, Holds::kSummed},
                                              {kSavedFlagsFile, Holds::kSummed}}};
 
@@ -93,6 +99,17 @@ Task<bool> is_key_of_another(runtime::Disk* disk) {
     co_return !certificate->is_of(*key);
 }
 
+// A certificate with a wrong byte may still parse. Only its signature shows the damage.
+Task<bool> is_issued_by_own_ca(runtime::Disk* disk, std::string pem) {
+    const auto certificate = crypto::Certificate::from_pem(pem);
+    for (const std::string_view name : {cluster::kCaFile, cluster::kOtherCaFile}) {
+        const auto text = co_await runtime::read_file(disk, std::string(name), kMaxSpareBytes);
+        const auto ca = parse_ca(text.value_or(""));
+        if (certificate && ca && crypto::verify_issued_by(*ca, *certificate)) co_return true;
+    }
+    co_return false;
+}
+
 Task<Result<void>> write_spare(runtime::Disk* disk, std::string name, std::string content) {
     auto done = co_await runtime::write_file(disk, spare_of(name), content);
     if (done || done.error().code != Code::kNotFound) co_return done;
@@ -104,6 +121,10 @@ Task<Result<void>> write_spare(runtime::Disk* disk, std::string name, std::strin
 
 Task<Result<void>> replace_spare(runtime::Disk* disk, Copies copies) {
     const std::string name(copies.file.name);
+    if (copies.file.holds == Holds::kCertificate && copies.spare) {
+        const bool is_issued = co_await is_issued_by_own_ca(disk, *copies.own);
+        if (!is_issued) co_return fail(Code::kCorrupt, "the cluster's CA has not signed it");
+    }
     if (copies.file.is_credential() && copies.spare) {
         const bool is_suspect = co_await is_key_of_another(disk);
         if (is_suspect) co_return fail(Code::kCorrupt, "key and certificate do not fit");

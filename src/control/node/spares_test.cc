@@ -73,6 +73,21 @@ TEST_F(Spares, AKeyWithAWrongByteDoesNotSpoilItsCopy) {
     EXPECT_EQ(machine.durable_content("spare/node.key").value(), whole);
 }
 
+TEST_F(Spares, ACertificateWithAWrongByteDoesNotSpoilItsCopy) {
+    runtime::Disk* const disk = &machine.world().disk;
+    for (const std::string name : {"node.crt", "ca.crt"}) {
+        const std::string whole = machine.durable_content(name).value();
+        std::string changed = whole;
+        std::size_t at = whole.rfind("-----END") - 20;
+        if (changed.at(at) == '\n') --at;
+        changed.at(at) = changed.at(at) == 'A' ? 'B' : 'A';
+        ASSERT_TRUE(crypto::Certificate::from_pem(changed));  // only the signature is wrong
+        sim.run_on(machine, succeed(runtime::write_file(disk, name, changed)));
+        sim.run_on(machine, refresh_spares(disk));
+        EXPECT_EQ(machine.durable_content("spare/" + name).value(), whole);
+    }
+}
+
 TEST_F(Spares, AFullDiskKeepsNoReplacedKey) {
     runtime::Disk* const disk = &machine.world().disk;
     crypto::PredictableKeySource keys(&machine.world().random);

@@ -7,6 +7,7 @@
 #include "base/file_checksum.h"
 #include "disks/mirror/file_scope.h"
 #include "disks/mirror/log_merge.h"
+#include "disks/mirror/tree.h"
 #include "wal/format.h"
 #include "wal/retrying_read.h"
 
@@ -67,6 +68,18 @@ Task<AttachedDiskPtr> best_log_file(AttachedDisks mirrors, std::string path) {
     co_return best;
 }
 
+// Whether `sum` is recorded for a path that the disk no longer has. The power may have failed
+// between a rename and the write of the `MirrorState`.
+Task<bool> is_of_renamed_file(AttachedDiskPtr attached_disk, std::uint64_t sum,
+                              MirrorState mirror_state) {
+    for (const FileScope scope : {FileScope::kAll, FileScope::kMirrors}) {
+        const auto tree = co_await list_tree(attached_disk, scope);
+        if (!tree) continue;
+        for (const std::string& path : tree->files) mirror_state.sums.erase(sum_of(path));
+    }
+    co_return std::ranges::contains(std::views::values(mirror_state.sums), sum);
+}
+
 Task<AttachedDiskPtr> best_small_file(AttachedDisks mirrors, std::string path,
                                       MirrorState mirror_state) {
     const auto expected = mirror_state.sums.find(sum_of(path));
@@ -78,13 +91,13 @@ Task<AttachedDiskPtr> best_small_file(AttachedDisks mirrors, std::string path,
         if (!readable) readable = attached_disk;
         const std::uint64_t sum = sum_of(*content);
         const bool is_first = attached_disk == mirrors.front();
-        // On the first mirror any recorded checksum counts, because a rename may have been
-        // interrupted. The other mirrors may be out of date, so they need the checksum of this very
-        // path.
-        if (is_first && std::ranges::contains(std::views::values(mirror_state.sums), sum))
-            co_return attached_disk;
         const bool is_known = expected != mirror_state.sums.end();
         if (is_known && sum == expected->second) co_return attached_disk;
+        // The other mirrors may be out of date, so they need the checksum of this very path.
+        if (is_first) {
+            const bool is_renamed = co_await is_of_renamed_file(attached_disk, sum, mirror_state);
+            if (is_renamed) co_return attached_disk;
+        }
         if ((is_first || !is_known) && base::verify_and_strip_checksum(*content))
             co_return attached_disk;
     }

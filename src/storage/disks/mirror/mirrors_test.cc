@@ -233,6 +233,15 @@ TEST(Mirrors, TheScrubComparesSecretsOnAllDisks) {
     }
 }
 
+TEST(Mirrors, ADamagedFileIsNotTrustedBecauseAnotherFileHasItsContent) {
+    UsedScene scene(1, 3);
+    scene.volume(1).flip_bit("cluster.secret", 2);
+    const std::string damaged = scene.volume(1).durable_content("cluster.secret").value();
+    ASSERT_EQ(scene.run(scene.put("spare", "cluster.secret", damaged)), "");
+    ASSERT_EQ(scene.start(), "");
+    EXPECT_EQ(scene.volume(1).durable_content("cluster.secret"), "1");
+}
+
 TEST(Mirrors, AStartMendsTheSecretOfTheLastOne) {
     for (const bool is_readable : {true, false}) {
         UsedScene scene(1, 3);
