@@ -5,6 +5,7 @@
 
 #include "admin/backend.h"
 #include "base/log.h"
+#include "base/reached.h"
 #include "node/blocked_member.h"
 #include "node/bucket_folders.h"
 #include "node/cluster_formation.h"
@@ -147,10 +148,17 @@ Task<Result<void>> ServiceImpl::run_on_disks() {
         const bool is_refused =
             done.error().code == Code::kInvalid || done.error().code == Code::kUnsupported;
         if (!set_->must_reopen()) ++failures;
-        const bool may_pass =
-            set_->has_labels() && done.error().code == Code::kIo && failures < kMostFailedStarts;
+        // The next try moves the metadata store away from a disk that has failed or filled up.
+        const bool is_of_disk =
+            done.error().code == Code::kIo || done.error().code == Code::kNoSpace;
+        const bool may_pass = set_->has_labels() && is_of_disk && failures < kMostFailedStarts;
         if (is_refused || (!set_->must_reopen() && !may_pass)) co_return done;
-        LOG_WARN("node", "a disk has failed while the node started: {}", done.error().context);
+        if (done.error().code == Code::kNoSpace) {
+            base::reached("node.start-meets-full-disk");
+            LOG_WARN("node", "a disk was full while the node started: it tries again");
+        } else {
+            LOG_WARN("node", "a disk has failed while the node started: {}", done.error().context);
+        }
         (void)co_await end_->sleep(&process_.control->clock, kOpenAgainAfter);
     }
     co_return Result<void>{};
