@@ -10,6 +10,7 @@
 #include "admin/backend.h"
 #include "admin/ops/status.h"
 #include "base/log.h"
+#include "base/reached.h"
 #include "sites/pairing_status.h"
 
 namespace hamster::admin {
@@ -55,13 +56,18 @@ void log_changes(const AlarmDebouncer::Changes& changes) {
     }
 }
 
-void show_unreadable_to_site(Backend* node) {
+void show_unreadable_to_site(Backend* node, const std::vector<Alarm>& standing) {
     const meta::View view = node->metadata->here();
     const proto::Site site = meta::site_of(view).value_or(proto::Site());
     const proto::Durability* const counts = node->cluster->controller().durability().latest();
     if (counts == nullptr || (!meta::is_second_site(site) && site.former().empty())) return;
-    // While shards move, the counts assume the worst.
-    if (counts->is_worst_case() && view.layout().value_or(proto::Layout()).unsettled() > 0) return;
+    // While shards move, the counts assume the worst, so they count only if they raise the alarm. A
+    // move from a dead disk never ends if some objects cannot be rebuilt.
+    if (counts->is_worst_case() && view.layout().value_or(proto::Layout()).unsettled() > 0) {
+        const AlarmKind& kind = alarm_kinds()[std::to_underlying(AlarmId::kObjectsUnreadable)];
+        if (!std::ranges::contains(standing, kind.name, &Alarm::name)) return;
+        base::reached("site.unreadable-during-a-move");
+    }
     sites::unreadable_at_site(node->metrics)
         .set(static_cast<std::int64_t>(counts->unreadable().blobs()));
 }
@@ -111,7 +117,7 @@ jobs::Step AlarmMonitor::check() {
     const bool has_leader = !node_->metadata->driver().core().leader().is_zero();
     if (has_leader) why_no_leader_.clear();
     if (!leads) leave_to_next_leader();
-    show_unreadable_to_site(node_);
+    show_unreadable_to_site(node_, of_cluster_.standing());
     const MemberStatus self = own_status();
     Alarms found;
     raise_for_node(self, &found);
