@@ -21,7 +21,12 @@ void FeedReader::tick() {
     const auto rest = random_.below(static_cast<std::uint64_t>(longest_rest_.count()));
     rests_until_ = cluster_->now() + runtime::Micros(static_cast<std::int64_t>(rest));
     Member& member = *cluster_->members()[random_.below(cluster_->members().size())];
-    if (has_sound_rows(member)) read(member, 1 + random_.below(kLongestPage));
+    if (!has_sound_rows(member)) return;
+    // Members that have not followed a recovery yet can add records which the cluster never has.
+    if (!cluster_->is_in_epoch(member)) {
+        return cluster_->report().reached("reader.skips-earlier-epoch");
+    }
+    read(member, 1 + random_.below(kLongestPage));
 }
 
 void FeedReader::read(Member& member, std::size_t most) {
