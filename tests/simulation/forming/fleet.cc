@@ -146,6 +146,10 @@ void Fleet::stop(Peer& peer) {
     report_->reached(peer.node() != nullptr ? "stop.serving"
                      : peer.volume()        ? "stop.unformed"
                                             : "stop.empty");
+    // Writes go on while a member restarts, even on purpose, and then lack its shards.
+    if (peer.node() != nullptr && !std::exchange(was_troubled, true)) {
+        report_->reached("stop.without-a-fault");
+    }
     peer.stop_by = now() + kStopLimit;
     peer.stop();
 }

@@ -57,7 +57,7 @@ class Fleet {
     // Called when a process was started, and when it has founded, joined or begun to serve.
     std::function<void(Peer&)> on_start;
     std::function<void(Peer&)> on_progress;
-    bool was_troubled = false;  // some fault has struck
+    bool was_troubled = false;  // some fault has struck, or a member was stopped
     // The member whose address the twin claims.
     const Peer* original = nullptr;
 
