@@ -51,9 +51,12 @@ bool may_be_missing(const Seen& original, const Picture& second, const Terms& te
            may_have_expired(original.entry.key, &original, terms);
 }
 
+// The marker is named, because a key that was absent before a report and has expired after it is no
+// lasting difference.
 std::string served(const Picture& picture, const std::string& key) {
-    const Seen* const current = picture.current(key);
-    return current == nullptr ? "nothing" : current->entry.id;
+    if (const Seen* const current = picture.current(key)) return current->entry.id;
+    const Seen* const marker = picture.newest(key);
+    return marker == nullptr ? "nothing" : "the marker " + marker->entry.id;
 }
 
 bool serves_the_same(const std::string& key, const Picture& first, const Picture& second,
