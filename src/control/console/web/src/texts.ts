@@ -3008,7 +3008,7 @@ export const t = {
     gone: "Files that are not restored",
     keepEnded: "Keep it ended",
     keepEndedHint: "No permission that was taken away since comes back.",
-    keeps: "Nothing is lost: the present files stay as earlier versions, and you can undo this.",
+    keeps: "The present files stay as earlier versions, so you can undo this.",
     lookedAt: (number: number) => `${files(number)} looked at`,
     notCompared: "The restore could not be prepared",
     nothingPossible: "Nothing can be changed.",

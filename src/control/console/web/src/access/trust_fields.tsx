@@ -1,4 +1,6 @@
 // Who may take a role, and for how long: as fields, and in words.
+import { useState } from "preact/hooks";
+
 import { iamList } from "../api";
 import { PolicyEditor, formatPolicy } from "../owner";
 import { t } from "../texts";
@@ -35,10 +37,10 @@ interface TrustProps {
   onChange: (trust: Trust) => void;
 }
 
-export function PeopleFields({ value, onChange }: TrustProps) {
+/** IAM opens no role to everybody, so that is offered only for one that `wasOpen`. */
+export function PeopleFields({ value, onChange, wasOpen }: TrustProps & { wasOpen?: boolean }) {
   const { who, claim, values } = value;
-  // IAM opens no role to everybody, but one may be open already.
-  const offered = AUDIENCES.filter((one) => one !== "everybody" || one === who);
+  const offered = AUDIENCES.filter((one) => one !== "everybody" || wasOpen);
   return (
     <>
       <Field label={t.access.whichPeople}>
@@ -91,6 +93,7 @@ export function TrustFields({
   providers,
 }: TrustProps & { providers: readonly Provider[] }) {
   const { kind } = value;
+  const [wasOpen] = useState(value.who === "everybody");
   const arns = [
     ...new Set([
       ...providers.map(({ arn }) => arn),
@@ -121,7 +124,7 @@ export function TrustFields({
               onChange={(provider) => onChange({ ...value, provider })}
             />
           </Field>
-          <PeopleFields value={value} onChange={onChange} />
+          <PeopleFields value={value} onChange={onChange} wasOpen={wasOpen} />
         </>
       )}
       {kind === "users" && (

@@ -31,20 +31,38 @@ function weight({ page, heading, text }: Section, words: string[]): number {
   return ranks.reduce((product, rank) => product * rank, 1);
 }
 
-function hit({ url, page, heading, text }: Section, word: string): HTMLElement {
+/** The passages around the first place of each word, or the start of a text that has none. */
+function excerpt(text: string, words: string[]): string {
+  const found = words
+    .map((word) => ({ at: text.toLowerCase().indexOf(word), length: word.length }))
+    .filter(({ at }) => at >= 0)
+    .sort((a, b) => a.at - b.at);
+  if (found.length === 0) return `${text.slice(0, 2 * LETTERS_AROUND)}…`;
+  const around = Math.ceil(LETTERS_AROUND / found.length);
+  let shown = "";
+  let end = 0;
+  for (const { at, length } of found) {
+    const start = text.lastIndexOf(" ", at - around) + 1;
+    if (start > end) shown += " … ";
+    const from = Math.max(start, end);
+    const space = text.indexOf(" ", at + length + around);
+    end = Math.max(end, space < 0 ? text.length : space);
+    shown += text.slice(from, end);
+  }
+  return end < text.length ? `${shown} …` : shown;
+}
+
+function hit({ url, page, heading, text }: Section, words: string[]): HTMLElement {
   const link = element("a", page === heading ? page : `${page} › ${heading}`);
   link.setAttribute("href", new URL(url, here).href);
-  const from = Math.max(0, text.toLowerCase().indexOf(word) - LETTERS_AROUND);
-  const start = text.lastIndexOf(" ", from) + 1;
-  return element("p", link, element("br"), `${text.slice(start, from + 2 * LETTERS_AROUND)}…`);
+  return element("p", link, element("br"), excerpt(text, words));
 }
 
 async function find(question: string): Promise<HTMLElement[]> {
   // Words in quotes must stand together.
   const pieces = question.toLowerCase().match(/["“„][^"“”]*["“”]?|[^\s"“”„]+/g) ?? [];
   const words = pieces.map((piece) => piece.replace(/["“”„]/g, "").trim()).filter(Boolean);
-  const [first] = words;
-  if (first === undefined) return [];
+  if (words.length === 0) return [];
   try {
     // eslint-disable-next-line no-restricted-globals -- the manual has no session
     sections ??= fetch(new URL("sections.json", here)).then(
@@ -55,7 +73,7 @@ async function find(question: string): Promise<HTMLElement[]> {
       .filter((one) => one.weight > 0)
       .sort((a, b) => b.weight - a.weight)
       .slice(0, MOST_SHOWN)
-      .map(({ section }) => hit(section, first));
+      .map(({ section }) => hit(section, words));
     return [element("h1", hits.length > 0 ? t.manual.found : t.manual.notFound), ...hits];
   } catch {
     sections = undefined;

@@ -54,31 +54,34 @@ function Remedies({ object, onClose }: { object: UnsafeObject; onClose: () => vo
   );
 }
 
-function State({ object: { state, accepted } }: { object: UnsafeObject }) {
+function State({ object }: { object: UnsafeObject }) {
+  const { state, accepted, key } = object;
   const { text = state, meaning } = t.operator.risks[state] ?? {};
   return (
     <>
-      <Badge tone={state === "at-risk" ? "warning" : "danger"}>{text}</Badge>
+      <div class="row">
+        <Badge tone={state === "at-risk" ? "warning" : "danger"}>{text}</Badge>
+        {state === "lost" && (
+          <Button
+            small
+            label={t.operator.remediesFor(visible(key))}
+            onClick={() => void openDialog((close) => <Remedies object={object} onClose={close} />)}
+          >
+            {t.operator.whatToDo}
+          </Button>
+        )}
+      </div>
       <div class="muted small">{accepted ? t.operator.lossAccepted : meaning}</div>
     </>
   );
 }
 
 function ObjectTable({ rows }: { rows: readonly UnsafeObject[] }) {
-  const help = (object: UnsafeObject) =>
-    object.state === "lost" && (
-      <Button
-        icon="code"
-        label={t.operator.remediesFor(visible(object.key))}
-        onClick={() => void openDialog((close) => <Remedies object={object} onClose={close} />)}
-      />
-    );
   return (
     <Table
       label={t.operator.unsafeObjects}
       rows={rows}
       rowKey={(row) => `${row.bucket}/${row.version_id}/${row.key}`}
-      actions={rows.some((row) => row.state === "lost") ? help : undefined}
       empty={
         <Empty icon="shield" title={t.operator.noneUnsafe}>
           {t.operator.unknownDamage}

@@ -176,7 +176,7 @@ function Plan({ sum }: { sum: RestorePreview }) {
     <>
       {!changesAny(sum) ? (
         <p>
-          {leftOut + notReverted + unreadable > 0 || settings?.length
+          {leftOut + notReverted + unreadable > 0 || settings?.length || sum.unknown_before
             ? t.restore.nothingPossible
             : t.restore.nothingToDo}
         </p>
