@@ -1,7 +1,7 @@
 """A backup of the metadata names shards that go when objects are stored anew. Nobody must find
 that out on the day of the restore."""
 
-from master_keys import allow_encrypt, give_master_key
+from master_keys import allow_encrypt
 from s3_client import Client
 
 from cluster import Cluster, wait_for
@@ -38,15 +38,6 @@ def test_encrypting_what_is_there_outdates_the_backup(tmp_path):
         assert node.verb("rotate-secret").returncode == 0
         assert node.status()["metadata_backup"]["fits"]
         assert "cluster.secret.past" in node.verb("status").stdout
-
-
-def test_the_first_master_key_outdates_the_backup_by_its_ca(tmp_path):
-    with Cluster(tmp_path / "nodes", size=1) as cluster:
-        node = cluster.nodes[0]
-        back_up(node, tmp_path / "first")
-        give_master_key(node)
-        (alarm,) = (one for one in node.status()["alarms"] if one["name"] == "backup_outdated")
-        assert "If the CA was replaced too, as after the first master key" in alarm["text"]
 
 
 def test_all_nodes_say_that_parity_has_outdated_the_backup(tmp_path):

@@ -23,6 +23,7 @@
 #include "cluster/layout/redundancy_watch.h"
 #include "cluster/rollback/rollback_detector.h"
 #include "cluster/rollback/rollback_file.h"
+#include "cluster/trust/derived_secret.h"
 #include "cluster/trust/secret_spare.h"
 #include "disks/disk_set.h"
 #include "feed/export/exporter.h"
@@ -373,13 +374,15 @@ Task<Result<void>> NodeImpl::open_metadata() {
         CO_TRY(co_await write_format_file(&control_->disk, identity_));
     }
     CO_TRY(co_await begin_epoch());
+    co_await cluster::add_derived_secret(group_->here(), unsealer_of(control_, options_),
+                                         secrets_->ring());
     co_await attach_metadata();
     if (!cluster_->has_secret() && !secrets_->is_locked() && group_->driver().is_alone()) {
         co_await cluster::discard_spare_secrets(&control_->disk);
         co_return base::fail_with_advice(
             Code::kCorrupt, Reason::kIdentityDamaged,
             "cluster.secret is not the secret that is in use: `hamster rotate-secret` has replaced "
-            "it, or it is damaged");
+            "it, or it is damaged. A file from before the master key works only with that key");
     }
     checks_ = std::make_unique<admin::HealthChecks>(
         control_, group_.get(), [this] { return cluster_->wrong_cluster_notice(); },
@@ -627,6 +630,7 @@ cluster::NodeHooks NodeImpl::as_host() {
     host.holds_level = [this] { return promise_.is_held(); };
     host.on_known = [this](base::LogIndex index) { return saved_flags_.note_known(index); };
     host.on_superseded = options_.on_superseded;
+    host.is_recovering = options_.reconcile.keeps_unknown_shards;
     host.level = options_.meta.level;
     host.is_like_minio = identity_.is_like_minio;
     host.root_marks = [this] { return root_.for_members(secrets_.get()); };

@@ -146,8 +146,8 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, NodeHook
                            DiscoveryServer::Setting peers) {
     HAMSTER_ASSERT(replica_ != nullptr);
     address_ = self.address();
-    join_server_ =
-        std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(), &rejoin_.epoch());
+    join_server_ = std::make_unique<JoinServer>(control_, keys_, replica_, secrets_->ring(),
+                                                &links_, &rejoin_.epoch());
     if (CopyGuard* const guard = copy_guard_) {
         join_server_->pass_on(guard);
         links_.answer(kConfirmMove,
@@ -166,6 +166,8 @@ Result<void> Cluster::open(proto::Node self, const std::string& listen, NodeHook
         std::make_unique<LocalRotation>(control_, keys_, replica_, &links_, secrets_, self_,
                                         LocalRotation::Root{host.root_pair, host.root_rounds});
     local_rotation_->on_credentials(host.on_credentials);
+    if (host.is_recovering && !known_members_.nodes().empty())
+        local_rotation_->expect_unknown_nodes();
     controller_ = std::make_unique<ClusterController>(control_, replica_, &links_, &roster_,
                                                       &rejoin_, std::move(self), std::move(host));
     discovery_server_ = std::make_unique<DiscoveryServer>(

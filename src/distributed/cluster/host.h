@@ -61,6 +61,8 @@ struct NodeHooks {
     // Whether `hamster server` has created the store, so that MinIO's environment variables apply.
     // Nodes that join inherit it.
     bool is_like_minio = false;
+    // Whether a recovery is unfinished: `hamster recover -drop-unknown` has not run here yet.
+    bool is_recovering = false;
 };
 
 }  // namespace hamster::cluster

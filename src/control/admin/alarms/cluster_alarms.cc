@@ -315,8 +315,7 @@ void raise_for_backup(const BackupStatus& backup, Alarms* alarms) {
     }
     if (backup.secret_changed) {
         flaws.push_back(fmt::format(
-            "needs the cluster secret that was replaced at {}: keep cluster.secret.past. If the CA "
-            "was replaced too, as after the first master key, it recovers only one node",
+            "needs the cluster secret that was replaced at {}: keep cluster.secret.past",
             *backup.secret_changed));
     }
     if (flaws.empty()) return;

@@ -9,6 +9,8 @@
 #include "base/log.h"
 #include "base/reason.h"
 #include "cluster/identity/copy_guard.h"
+#include "cluster/rotation/ca_policy.h"
+#include "cluster/transport/links.h"
 #include "cluster/trust/trust.h"
 #include "meta/schema/disks.h"
 #include "meta/schema/node_rules.h"
@@ -144,17 +146,33 @@ Result<void> check_level_for_joiner(const meta::View& view, const proto::Node& j
                               Code::kUnavailable);
 }
 
+// No member trusts the CA of recovered metadata if it was replaced since. They trust the next one.
+Result<crypto::Issuer> JoinServer::issuer_in(const meta::View& view) const {
+    TRY_ASSIGN(const auto trust, view.trust());
+    TRY_ASSIGN(const auto rotation, view.rotation());
+    if (!trust || !is_ca_outdated(cas_of(links_->credentials()), *trust, rotation))
+        return open_issuer(view, *secrets_);
+    if (!rotation || rotation->sealed_ca_key().empty()) {
+        return fail(Code::kUnavailable,
+                    "the CA of the recovered metadata has yet to be replaced: try again");
+    }
+    return open_next_issuer(*rotation, *secrets_);
+}
+
 Task<Result<MintedToken>> JoinServer::mint(std::uint64_t life_ms, std::string first,
                                            meta::Group* through) {
     if (life_ms == 0 || life_ms > kMaxTokenLifeMs) {
         co_return fail(Code::kInvalid, "a token lives for at least 1 s and at most 30 days");
     }
     CO_TRY_ASSIGN(const meta::View view, co_await group_->view());
-    CO_TRY_ASSIGN(const crypto::Issuer issuer, open_issuer(view, *secrets_));
+    CO_TRY_ASSIGN(const crypto::Issuer issuer, issuer_in(view));
     CO_TRY_ASSIGN(const auto nodes, view.nodes());
+    CO_TRY_ASSIGN(const auto trust, view.trust());
+    // The token names the CA that the members show. That is not yet the next one of a rotation.
+    const bool is_next = trust && trust->ca_certificate() != issuer.ca().certificate().der();
     crypto::TokenClaims claims;
     claims.cluster = issuer.ca().cluster();
-    claims.ca = issuer.ca().certificate().fingerprint();
+    claims.ca = (is_next ? links_->credentials().ca : issuer.ca()).certificate().fingerprint();
     claims.expires_ms = group_->stamp_now() + life_ms;
     claims.addresses.push_back(first);
     for (const proto::Node& node : nodes) {
@@ -217,7 +235,11 @@ Result<void> JoinServer::add_secrets(const meta::View& view, proto::JoinReply* r
     if (!present) return fail(Code::kUnavailable, "it does not have the new cluster secret yet");
     reply->set_cluster_secret(std::string(base::as_text(present->bytes())));
     if (!rotation) return {};
-    reply->set_other_ca(rotation->ca_certificate());
+    TRY_ASSIGN(const auto trust, view.trust());
+    if (trust) {
+        const TrustedCas cas = wanted_cas(cas_of(links_->credentials()), *trust, rotation);
+        reply->set_other_ca(cas.own == reply->ca_certificate() ? cas.other : cas.own);
+    }
     if (const auto other = secrets_->find(rotation->other())) {
         reply->set_other_secret(std::string(base::as_text(other->bytes())));
     }
@@ -284,7 +306,7 @@ Task<Result<proto::JoinReply>> JoinServer::estimate_and_admit(proto::JoinRequest
 }
 
 Task<Result<proto::JoinReply>> JoinServer::admit(meta::View view, proto::JoinRequest request) {
-    CO_TRY_ASSIGN(const crypto::Issuer issuer, open_issuer(view, *secrets_));
+    CO_TRY_ASSIGN(const crypto::Issuer issuer, issuer_in(view));
     if (request.cluster_id() != issuer.ca().cluster().view()) {
         co_return fail(Code::kDenied, "the token is of another cluster");
     }
@@ -321,7 +343,8 @@ Task<Result<proto::JoinReply>> JoinServer::admit(meta::View view, proto::JoinReq
     CO_TRY(add_secrets(after, &reply));
     reply.mutable_acquaintances()->set_stamp_ms(group_->stamp_now());
     CO_TRY_ASSIGN(const auto trust, after.trust());
-    if (!trust || trust->ca_certificate() != reply.ca_certificate()) {
+    CO_TRY_ASSIGN(const crypto::Issuer latest, issuer_in(after));
+    if (!trust || latest.ca().certificate() != issuer.ca().certificate()) {
         co_return fail(Code::kUnavailable, "the CA was replaced at this moment: try again");
     }
     reply.mutable_acquaintances()->set_founder(trust->founder());

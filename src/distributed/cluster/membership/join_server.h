@@ -31,13 +31,19 @@ struct MintedToken {
 };
 
 class CopyGuard;
+class Links;
 
 class JoinServer {
   public:
     // `group` is the Raft group of the metadata, and `epoch` the node's recovery epoch.
     JoinServer(runtime::World* control, crypto::KeySource* keys, meta::Group* group,
-               const crypto::SecretRing* secrets, const proto::Epoch* epoch)
-        : control_(control), keys_(keys), group_(group), secrets_(secrets), epoch_(epoch) {}
+               const crypto::SecretRing* secrets, const Links* links, const proto::Epoch* epoch)
+        : control_(control),
+          keys_(keys),
+          group_(group),
+          secrets_(secrets),
+          links_(links),
+          epoch_(epoch) {}
 
     // Creates a token that works once and expires after `life_ms`. It lists up to
     // kMaxTokenAddresses addresses of members, beginning with `first`. `through`, if not null, is a
@@ -63,12 +69,15 @@ class JoinServer {
     runtime::Task<Result<JoinCost>> estimate_cost(meta::View view, proto::JoinRequest request,
                                                   runtime::Time came);
     runtime::Task<Result<proto::JoinReply>> admit(meta::View view, proto::JoinRequest request);
+    // The CA that certifies a new node.
+    [[nodiscard]] Result<crypto::Issuer> issuer_in(const meta::View& view) const;
     [[nodiscard]] Result<void> add_secrets(const meta::View& view, proto::JoinReply* reply) const;
 
     runtime::World* control_;
     crypto::KeySource* keys_;
     meta::Group* group_;
     const crypto::SecretRing* secrets_;
+    const Links* links_;
     const proto::Epoch* epoch_;
     AnswerPeer answer_peer_;
     const CopyGuard* copy_guard_ = nullptr;

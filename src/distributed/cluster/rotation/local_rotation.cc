@@ -5,6 +5,8 @@
 
 #include "base/assert.h"
 #include "base/log.h"
+#include "cluster/rotation/ca_policy.h"
+#include "cluster/trust/derived_secret.h"
 #include "meta/replica/sealed_proposal.h"
 
 namespace hamster::cluster {
@@ -21,9 +23,8 @@ constexpr runtime::Micros kSecretWithin = std::chrono::seconds(2);
 constexpr std::uint64_t kRenewAfterMs = 365ULL * 24 * 3600 * 1000;
 static_assert(kRenewAfterMs < crypto::kNodeLifeMs / 2);
 
-std::string der_of(const std::optional<crypto::ClusterCa>& ca) {
-    return ca ? ca->certificate().der() : std::string();
-}
+constexpr std::string_view kEndOfRecovery =
+    "the end of the recovery: `hamster recover -drop-unknown` on each node";
 
 Result<void> to_rotation_result(const Result<Answer>& proposed) {
     if (!proposed) return std::unexpected(proposed.error());
@@ -40,11 +41,6 @@ bool LocalRotation::Wanted::is_lost(std::string_view mark) const {
 std::string LocalRotation::Wanted::other_secret() const {
     const bool is_one = rotation && rotation->what() == Rotation::SECRET;
     return is_one ? rotation->other() : std::string();
-}
-
-std::string LocalRotation::Wanted::other_ca() const {
-    const bool is_one = rotation && rotation->what() == Rotation::CA;
-    return is_one ? rotation->ca_certificate() : std::string();
 }
 
 void LocalRotation::start() {
@@ -109,9 +105,18 @@ KeySealing LocalRotation::key_sealing() const {
 }
 
 bool LocalRotation::has_cas(const Wanted& wanted) const {
-    const Credentials& now = links_->credentials();
-    return !wanted.trust || (now.ca.certificate().der() == wanted.trust->ca_certificate() &&
-                             der_of(now.other_ca) == wanted.other_ca());
+    const TrustedCas now = cas_of(links_->credentials());
+    return !wanted.trust || now == wanted_cas(now, *wanted.trust, wanted.rotation);
+}
+
+bool LocalRotation::names_outdated_ca(const Wanted& wanted) const {
+    return wanted.trust &&
+           is_ca_outdated(cas_of(links_->credentials()), *wanted.trust, wanted.rotation);
+}
+
+bool LocalRotation::waits_for_recovery(const Wanted& wanted) const {
+    return expects_unknown_nodes_ && wanted.rotation && wanted.rotation->what() == Rotation::CA &&
+           !wanted.rotation->is_in_use() && names_outdated_ca(wanted);
 }
 
 bool LocalRotation::is_settled() const {
@@ -146,11 +151,21 @@ jobs::Step LocalRotation::follow() {
     CO_TRY_ASSIGN(const Wanted here, wanted_by(replica_->here()));
     if (has_secrets(here) && has_cas(here) && has_file_key(here)) {
         if (!here.rotation) co_return jobs::Next::idle();
+        if (waits_for_recovery(here)) co_return jobs::Next::waits_for(std::string(kEndOfRecovery));
+        // A node that replays its log meets outdated CAs too. The first step of that old rotation
+        // has the same mark as the last step of the following one, which it may not have done.
+        if (names_outdated_ca(here)) {
+            const auto latest = co_await replica_->view();
+            if (!latest) co_return jobs::Next::waits_for("a leader");
+            CO_TRY_ASSIGN(const auto rotation, latest->rotation());
+            if (!rotation || rotation->SerializeAsString() != here.rotation->SerializeAsString())
+                co_return jobs::Next::busy();
+        }
         ready_for_ = here.rotation->other();
         co_return jobs::Next::waits_for("the other nodes");
     }
     auto viewed = co_await replica_->view();
-    if (!viewed) co_return jobs::Next::waits_for("a leader");  // or this node is removed
+    if (!viewed) co_return co_await catch_up_alone();  // no leader, or this node is removed
     CO_TRY_ASSIGN(const Wanted wanted, wanted_by(*viewed));
     crypto::SecretRing* const ring = secrets_->ring();
     if (!ring->why_locked().empty()) {
@@ -173,6 +188,24 @@ jobs::Step LocalRotation::follow() {
     }
     CO_TRY(secrets);
     CO_TRY(co_await follow_cas(*viewed, wanted));
+    co_return jobs::Next::busy();
+}
+
+// With files from an archive that is older than the CA, no member accepts this node, so it can
+// reach no leader. Its own metadata has the key of the newer CA.
+jobs::Step LocalRotation::catch_up_alone() {
+    const meta::View here = replica_->here();
+    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(here));
+    const TrustedCas has = cas_of(links_->credentials());
+    const bool is_behind = wanted.trust && has.own != wanted.trust->ca_certificate() &&
+                           has.other != wanted.trust->ca_certificate() &&
+                           !names_outdated_ca(wanted);
+    if (!is_behind) co_return jobs::Next::waits_for("a leader");
+    const auto sealed = co_await follow_file_key(wanted);
+    if (!sealed && sealed.error().code == Code::kUnavailable)
+        co_return jobs::Next::waits_for("the master key");
+    CO_TRY(sealed);
+    CO_TRY(co_await follow_cas(here, wanted));
     co_return jobs::Next::busy();
 }
 
@@ -233,6 +266,7 @@ Task<Result<void>> LocalRotation::follow_secrets(Wanted wanted) {
 
 // Fetches the secret with this fingerprint from another member, which serves it in answer().
 Task<Result<void>> LocalRotation::fetch(std::string mark) {
+    if (const auto& key = secrets_->file_key()) add_derived_secret(*key, mark, secrets_->ring());
     if (secrets_->ring()->find(mark)) co_return Result<void>{};
     proto::SecretRequest request;
     request.set_mark(mark);
@@ -255,9 +289,10 @@ Task<Result<void>> LocalRotation::fetch(std::string mark) {
 // Certificates are validated against the time of the last log entry, in which no node is far behind
 // this one. A new certificate gets a new key, so that a stolen old key is of no use with it.
 Task<Result<void>> LocalRotation::follow_cas(meta::View view, Wanted wanted) {
-    if (has_cas(wanted)) co_return Result<void>{};
+    if (!wanted.trust || has_cas(wanted)) co_return Result<void>{};
     Credentials next = links_->credentials();
-    if (next.ca.certificate().der() != wanted.trust->ca_certificate()) {
+    const TrustedCas cas = wanted_cas(cas_of(next), *wanted.trust, wanted.rotation);
+    if (next.ca.certificate().der() != cas.own) {
         CO_TRY_ASSIGN(const crypto::Issuer issuer, open_issuer(view, *secrets_->ring()));
         next.ca = issuer.ca();
         next.key = crypto::SigningKey::generate(keys_);
@@ -265,8 +300,8 @@ Task<Result<void>> LocalRotation::follow_cas(meta::View view, Wanted wanted) {
                                                      self_, replica_->last_stamp()));
     }
     next.other_ca.reset();
-    if (const std::string other = wanted.other_ca(); !other.empty()) {
-        CO_TRY_ASSIGN(auto certificate, crypto::Certificate::from_der(base::as_bytes(other)));
+    if (!cas.other.empty()) {
+        CO_TRY_ASSIGN(auto certificate, crypto::Certificate::from_der(base::as_bytes(cas.other)));
         CO_TRY_ASSIGN(next.other_ca, crypto::ClusterCa::from(std::move(certificate)));
     }
     CO_TRY(co_await take(next));
@@ -318,7 +353,13 @@ Task<Result<void>> LocalRotation::begin_now(Rotation::What what, meta::Group* th
                        "not all nodes run a release that can do this: see `hamster status`");
     }
     CO_TRY_ASSIGN(const meta::View view, co_await replica_->view());
-    CO_TRY_ASSIGN(const auto rotation, view.rotation());
+    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(view));
+    if (waits_for_recovery(wanted)) {
+        co_return fail(Code::kConflict,
+                       "the CA of the recovered metadata is being replaced, which waits for " +
+                           std::string(kEndOfRecovery));
+    }
+    const std::optional<Rotation>& rotation = wanted.rotation;
     if (rotation && rotation->what() == what) co_return Result<void>{};
     if (rotation) {
         co_return fail(Code::kConflict, what == Rotation::CA
@@ -329,7 +370,6 @@ Task<Result<void>> LocalRotation::begin_now(Rotation::What what, meta::Group* th
     if (what != Rotation::CA || !needs_new_ca()) {
         CO_TRY(open_issuer(view, *secrets_->ring()));
     }
-    CO_TRY_ASSIGN(const Wanted wanted, wanted_by(view));
     if (!has_file_key(wanted)) {
         auto sealed =
             co_await secrets_->seal_under(wanted.file_key->outside(), wanted.file_key->sealed());
@@ -340,40 +380,47 @@ Task<Result<void>> LocalRotation::begin_now(Rotation::What what, meta::Group* th
     co_return begun;
 }
 
-Result<Rotation::What> LocalRotation::clear_in(const meta::View& view, bool leads) const {
-    if (!secrets_->file_key() || replica_->level() < meta::kReplacesClearKeysFrom)
-        return Rotation::NOTHING;
+Result<Rotation::What> LocalRotation::due_in(const meta::View& view, bool leads) const {
+    if (replica_->level() < meta::kRotatesFrom) return Rotation::NOTHING;
     TRY_ASSIGN(const Wanted wanted, wanted_by(view));
-    const bool is_protected = wanted.file_key && !wanted.file_key->outside().empty() &&
-                              has_file_key(wanted) && has_secrets(wanted) && has_cas(wanted);
-    if (wanted.rotation || !is_protected || !secrets_->ring()->why_locked().empty())
+    const bool has_all = has_file_key(wanted) && has_secrets(wanted) && has_cas(wanted);
+    if (wanted.rotation || !has_all || !secrets_->ring()->why_locked().empty())
         return Rotation::NOTHING;
     if (needs_new_ca()) return Rotation::NOTHING;  // the leader replaces that CA first
+    // This comes before the secret, because no node can join until it has begun.
+    if (names_outdated_ca(wanted)) return leads ? Rotation::CA : Rotation::NOTHING;
+    const bool is_protected =
+        secrets_->file_key() && wanted.file_key && !wanted.file_key->outside().empty();
+    if (!is_protected || replica_->level() < meta::kReplacesClearKeysFrom) return Rotation::NOTHING;
     if (secrets_->predates_master_key(wanted.secret.mark())) return Rotation::SECRET;
     return leads && wanted.trust && wanted.trust->was_clear() ? Rotation::CA : Rotation::NOTHING;
 }
 
-Task<Result<bool>> LocalRotation::replace_clear(bool leads) {
-    CO_TRY_ASSIGN(const Rotation::What due, clear_in(replica_->here(), leads));
+Task<Result<bool>> LocalRotation::replace_due(bool leads) {
+    CO_TRY_ASSIGN(const Rotation::What due, due_in(replica_->here(), leads));
     if (due == Rotation::NOTHING) co_return false;
     co_await turn_.acquire(1);
-    auto begun = co_await replace_clear_now(leads);
+    auto begun = co_await replace_due_now(leads);
     turn_.release(1);
     co_return begun;
 }
 
 // Only a node itself knows how it has stored the secret, so several may begin at once. One wins.
-Task<Result<bool>> LocalRotation::replace_clear_now(bool leads) {
+Task<Result<bool>> LocalRotation::replace_due_now(bool leads) {
     const auto viewed = co_await replica_->view();
     if (!viewed) co_return false;  // no leader, which other jobs report
-    CO_TRY_ASSIGN(const Rotation::What due, clear_in(*viewed, leads));
+    CO_TRY_ASSIGN(const Rotation::What due, due_in(*viewed, leads));
     if (due == Rotation::NOTHING) co_return false;
     CO_TRY(open_issuer(*viewed, *secrets_->ring()));  // as in begin_now()
-    auto task = due == Rotation::CA ? begin_ca(nullptr) : begin_secret("");
+    const std::optional<FileKey> key = secrets_->file_key();
+    auto task =
+        due == Rotation::SECRET && key
+            ? propose_secret(derive_secret(*key, secrets_->ring()->present()), "", nullptr, "")
+            : begin_ca(nullptr);
     const auto begun = co_await std::move(task);
     if (!begun && begun.error().code == Code::kConflict) co_return false;
     CO_TRY(begun);
-    LOG_INFO("cluster", "the {} predates the master key, and is being replaced",
+    LOG_INFO("cluster", "the {} predates the master key or a rotation, and is being replaced",
              due == Rotation::CA ? "CA" : "cluster secret");
     co_return true;
 }
@@ -410,13 +457,17 @@ Task<Result<void>> LocalRotation::follow_master_key_now(bool is_lost, meta::Grou
     co_return co_await begin_secret(wanted.other_secret(), through, present);
 }
 
-// The new secret is made durable here before the command announces it.
 Task<Result<void>> LocalRotation::begin_secret(std::string instead_of, meta::Group* through,
                                                std::string lost) {
+    return propose_secret(keys_->key(), std::move(instead_of), through, std::move(lost));
+}
+
+// The new secret is made durable here before the command announces it.
+Task<Result<void>> LocalRotation::propose_secret(crypto::Key256 next, std::string instead_of,
+                                                 meta::Group* through, std::string lost) {
     // Otherwise follow() could drop the new secret before the metadata names it.
     HAMSTER_ASSERT(turn_.available() == 0);
     crypto::SecretRing* const ring = secrets_->ring();
-    const crypto::Key256 next = keys_->key();
     const std::string present = lost.empty() ? crypto::secret_fingerprint(ring->present()) : lost;
     const bool was_clear =
         replica_->level() >= meta::kReplacesClearKeysFrom && secrets_->predates_master_key(present);
@@ -436,8 +487,11 @@ Task<Result<void>> LocalRotation::begin_secret(std::string instead_of, meta::Gro
 }
 
 Task<Result<void>> LocalRotation::begin_ca(meta::Group* through) {
+    CO_TRY_ASSIGN(const auto trust, replica_->here().trust());
+    const std::uint64_t created_ms = next_ca_ms(
+        cas_of(links_->credentials()), trust.value_or(proto::Trust{}), replica_->stamp_now());
     const crypto::Issuer issuer =
-        crypto::Issuer::found(keys_, links_->credentials().ca.cluster(), replica_->stamp_now());
+        crypto::Issuer::found(keys_, links_->credentials().ca.cluster(), created_ms);
     std::function<proto::Command()> make = [this, &issuer] {
         auto sealed = seal_ca_key(issuer, keys_, *secrets_->ring());
         proto::Command command;

@@ -45,6 +45,9 @@ class LocalRotation {
     void on_credentials(std::function<runtime::Task<void>()> call) {
         on_credentials_ = std::move(call);
     }
+    // For an unfinished recovery: nodes that the metadata does not know may still return. They need
+    // the CA that they have, so this node does not let the cluster switch to another one.
+    void expect_unknown_nodes() { expects_unknown_nodes_ = true; }
     // Does whatever is pending. Call it periodically; each call takes bounded time.
     jobs::Step poll();
     // For shutdown: a running fetch of a secret tries no further members.
@@ -60,8 +63,8 @@ class LocalRotation {
     runtime::Task<Result<void>> begin(proto::Rotation::What what, meta::Group* through = nullptr);
     // Begins to replace the cluster secret if it predates the master key, because copies and free
     // space of the disks may still hold it. With `leads`, then also the CA, whose key that secret
-    // opens. Returns whether it has begun a rotation.
-    runtime::Task<Result<bool>> replace_clear(bool leads);
+    // opens, and a CA that a recovery has brought back. Returns whether it has begun a rotation.
+    runtime::Task<Result<bool>> replace_due(bool leads);
     // After the cluster's own master key was rotated: seals the files under the new version, so
     // that the master key before is no longer needed. With `is_lost`, a cluster secret that no node
     // can open is replaced.
@@ -89,17 +92,18 @@ class LocalRotation {
         std::optional<proto::MasterKey::Version> file_key;
         [[nodiscard]] bool is_lost(std::string_view mark) const;
         [[nodiscard]] std::string other_secret() const;
-        [[nodiscard]] std::string other_ca() const;  // DER
     };
     [[nodiscard]] Result<Wanted> wanted_by(const meta::View& view) const;
     [[nodiscard]] bool has_secrets(const Wanted& wanted) const;
     [[nodiscard]] bool has_cas(const Wanted& wanted) const;
+    [[nodiscard]] bool names_outdated_ca(const Wanted& wanted) const;
+    [[nodiscard]] bool waits_for_recovery(const Wanted& wanted) const;
     [[nodiscard]] bool has_file_key(const Wanted& wanted) const;
     // Returns the fingerprints ("marks") of the secrets that the files are to hold.
     [[nodiscard]] std::pair<std::string, std::string> files_for(const Wanted& wanted) const;
     [[nodiscard]] KeySealing key_sealing() const;
-    // What replace_clear() has to rotate now, or NOTHING.
-    [[nodiscard]] Result<proto::Rotation::What> clear_in(const meta::View& view, bool leads) const;
+    // What replace_due() has to rotate now, or NOTHING.
+    [[nodiscard]] Result<proto::Rotation::What> due_in(const meta::View& view, bool leads) const;
 
     jobs::Step follow();
     runtime::Task<Result<void>> follow_file_key(Wanted wanted);
@@ -109,16 +113,19 @@ class LocalRotation {
     runtime::Task<Result<void>> follow_master_key_now(bool is_lost, meta::Group* through);
     runtime::Task<Result<void>> follow_secrets(Wanted wanted);
     runtime::Task<Result<void>> follow_cas(meta::View view, Wanted wanted);
+    jobs::Step catch_up_alone();
     runtime::Task<Result<void>> renew_in_time();
     // Fetches the secret with this fingerprint. Fails with kTimeout if a member that may have it
     // does not respond.
     runtime::Task<Result<void>> fetch(std::string mark);
     runtime::Task<Result<std::string>> answer(std::string payload);
     runtime::Task<Result<void>> begin_now(proto::Rotation::What what, meta::Group* through);
-    runtime::Task<Result<bool>> replace_clear_now(bool leads);
+    runtime::Task<Result<bool>> replace_due_now(bool leads);
     // `lost`: the mark of the secret in use, if nobody has it.
     runtime::Task<Result<void>> begin_secret(std::string instead_of, meta::Group* through = nullptr,
                                              std::string lost = {});
+    runtime::Task<Result<void>> propose_secret(crypto::Key256 next, std::string instead_of,
+                                               meta::Group* through, std::string lost);
     runtime::Task<Result<void>> begin_ca(meta::Group* through);
     // Reads from the certificate when it expires, and when it is to be renewed.
     void note_life();
@@ -137,6 +144,7 @@ class LocalRotation {
     bool is_provisional_ = false;  // see provisional_credentials()
     runtime::Semaphore turn_{1};   // serializes changes of the files
     bool is_ending_ = false;
+    bool expects_unknown_nodes_ = false;
     std::string ready_for_;
     std::string nobody_has_;  // the fingerprint of a secret that all other members lack
     std::uint64_t renew_at_ms_ = 0;

@@ -28,7 +28,7 @@ void RotationController::start(jobs::Group* group) {
 jobs::Step RotationController::poll(jobs::Job* job) {
     auto own = co_await part_->poll();
     if (own && job->goes_on()) {
-        CO_TRY_ASSIGN(const bool has_begun, co_await part_->replace_clear(meta::leads(*replica_)));
+        CO_TRY_ASSIGN(const bool has_begun, co_await part_->replace_due(meta::leads(*replica_)));
         if (has_begun) co_return jobs::Next::more();
     }
     if (!job->goes_on() || !meta::leads(*replica_)) co_return own;

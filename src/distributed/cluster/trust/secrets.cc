@@ -190,7 +190,9 @@ Task<Result<void>> Secrets::keep(std::string present, std::string other) {
     };
     const bool second = !other.empty();
     if (!is_in_a_file(present)) {
-        CO_TRY(co_await set_other(present));
+        // Only a recovery brings a replaced secret back. It may have been stored in the clear.
+        const bool was_replaced = std::ranges::contains(past_, present, crypto::secret_fingerprint);
+        CO_TRY(co_await set_other(present, was_replaced));
     }
     if (first_.mark != present && first_.mark != other) {
         CO_TRY(co_await promote_other());
@@ -206,7 +208,7 @@ Task<Result<void>> Secrets::keep(std::string present, std::string other) {
     co_return Result<void>{};
 }
 
-Task<Result<void>> Secrets::set_other(std::string mark) {
+Task<Result<void>> Secrets::set_other(std::string mark, bool was_clear) {
     const auto secret = ring_.find(mark);
     HAMSTER_ASSERT(secret.has_value());
     // It must not be written in clear only because the master key is not available.
@@ -214,7 +216,7 @@ Task<Result<void>> Secrets::set_other(std::string mark) {
     if (other_) {
         CO_TRY(co_await remember(*other_, first_.secret.value_or(*secret)));
     }
-    SecretFile next = make_secret_file(keys_, file_key_, *secret);
+    SecretFile next = make_secret_file(keys_, file_key_, *secret, was_clear);
     CO_TRY(co_await runtime::write_file(disk_, std::string(kOtherSecretFile), next.content));
     other_ = std::move(next);
     co_return Result<void>{};

@@ -87,7 +87,7 @@ class Secrets {
     runtime::Task<Result<void>> reseal(std::string name, SecretFile* file);
     runtime::Task<void> write_spares();
     runtime::Task<Result<void>> save_unread_past();
-    runtime::Task<Result<void>> set_other(std::string mark);
+    runtime::Task<Result<void>> set_other(std::string mark, bool was_clear = false);
     runtime::Task<Result<void>> drop_other();
     runtime::Task<Result<void>> promote_other();
     // The secret of `file` joins the past ones, which are sealed under `under` from here on.

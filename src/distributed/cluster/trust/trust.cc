@@ -155,6 +155,23 @@ Task<Result<void>> end_renewal(runtime::Disk* disk) {
     co_return done;
 }
 
+Result<crypto::Issuer> unseal_issuer(const std::string& der, const std::string& sealed_key,
+                                     const crypto::SecretRing& secrets) {
+    TRY_ASSIGN(auto certificate, crypto::Certificate::from_der(base::as_bytes(der)));
+    TRY_ASSIGN(auto ca, crypto::ClusterCa::from(std::move(certificate)));
+    const std::string context = crypto::for_ca_key(ca.cluster().view());
+    auto seed = secrets.open(base::as_bytes(sealed_key), base::as_bytes(context));
+    if (!seed && seed.error().code == Code::kUnavailable) return std::unexpected(seed.error());
+    if (!seed) {
+        return fail(Code::kCorrupt,
+                    "the cluster secret of this node does not open the CA's key: restore "
+                    "cluster.secret from a backup, or ask another member");
+    }
+    const auto key = crypto::Key256::from_bytes(base::as_bytes(*seed));
+    if (!key) return fail(Code::kCorrupt, "the sealed key of the CA has a wrong length");
+    return crypto::Issuer::from(std::move(ca), crypto::SigningKey(*key));
+}
+
 }  // namespace
 
 Result<crypto::VerifiedCertificate> verify_issued_by(const Credentials& credentials,
@@ -264,20 +281,12 @@ Task<Result<void>> store_known_members(runtime::Disk* disk, proto::Acquaintances
 Result<crypto::Issuer> open_issuer(const meta::View& view, const crypto::SecretRing& secrets) {
     TRY_ASSIGN(const std::optional<proto::Trust> trust, view.trust());
     if (!trust) return fail(Code::kNotFound, "the cluster has no CA yet");
-    TRY_ASSIGN(auto certificate,
-               crypto::Certificate::from_der(base::as_bytes(trust->ca_certificate())));
-    TRY_ASSIGN(auto ca, crypto::ClusterCa::from(std::move(certificate)));
-    const std::string context = crypto::for_ca_key(ca.cluster().view());
-    auto seed = secrets.open(base::as_bytes(trust->sealed_ca_key()), base::as_bytes(context));
-    if (!seed && seed.error().code == Code::kUnavailable) return std::unexpected(seed.error());
-    if (!seed) {
-        return fail(Code::kCorrupt,
-                    "the cluster secret of this node does not open the CA's key: restore "
-                    "cluster.secret from a backup, or ask another member");
-    }
-    const auto key = crypto::Key256::from_bytes(base::as_bytes(*seed));
-    if (!key) return fail(Code::kCorrupt, "the sealed key of the CA has a wrong length");
-    return crypto::Issuer::from(std::move(ca), crypto::SigningKey(*key));
+    return unseal_issuer(trust->ca_certificate(), trust->sealed_ca_key(), secrets);
+}
+
+Result<crypto::Issuer> open_next_issuer(const proto::Rotation& rotation,
+                                        const crypto::SecretRing& secrets) {
+    return unseal_issuer(rotation.ca_certificate(), rotation.sealed_ca_key(), secrets);
 }
 
 Result<std::string> mark_in_use(const meta::View& view, const crypto::SecretRing& secrets) {

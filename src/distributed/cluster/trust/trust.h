@@ -83,6 +83,10 @@ runtime::Task<Result<void>> store_known_members(runtime::Disk* disk, proto::Acqu
 // key.
 Result<crypto::Issuer> open_issuer(const meta::View& view, const crypto::SecretRing& secrets);
 
+// Likewise for the CA that `rotation` prepares.
+Result<crypto::Issuer> open_next_issuer(const proto::Rotation& rotation,
+                                        const crypto::SecretRing& secrets);
+
 // Returns the fingerprint of the cluster secret in use. Metadata from before the first rotation
 // does not record it; then it is the secret that decrypts the CA's key. Empty if `secrets` has none
 // that does.

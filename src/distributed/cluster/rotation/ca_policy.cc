@@ -1,0 +1,61 @@
+#include "cluster/rotation/ca_policy.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace hamster::cluster {
+
+namespace {
+
+// All CAs have the same lifetime, so the expiry tells when one was created, to the second.
+std::uint64_t ca_created_ms(const std::string& der) {
+    auto certificate = crypto::Certificate::from_der(base::as_bytes(der));
+    if (!certificate) return 0;
+    const auto ca = crypto::ClusterCa::from(std::move(*certificate));
+    return ca ? std::max(crypto::end_ms_of(*ca), crypto::kCaLifeMs) - crypto::kCaLifeMs : 0;
+}
+
+bool rotates_ca(const std::optional<proto::Rotation>& rotation) {
+    return rotation && rotation->what() == proto::Rotation::CA;
+}
+
+}  // namespace
+
+TrustedCas cas_of(const Credentials& credentials) {
+    const auto& other = credentials.other_ca;
+    return {credentials.ca.certificate().der(), other ? other->certificate().der() : std::string()};
+}
+
+// Earlier releases may have created two CAs in one second. Then the node keeps its own.
+bool is_ca_outdated(const TrustedCas& has, const proto::Trust& trust,
+                    const std::optional<proto::Rotation>& rotation) {
+    const std::string& named = trust.ca_certificate();
+    if (has.own == named) return false;
+    if (has.other == named && rotation && rotates_ca(rotation) && rotation->is_in_use())
+        return false;
+    return ca_created_ms(has.own) >= ca_created_ms(named);
+}
+
+TrustedCas wanted_cas(const TrustedCas& has, const proto::Trust& trust,
+                      const std::optional<proto::Rotation>& rotation) {
+    const std::string& named = trust.ca_certificate();
+    const bool is_outdated = is_ca_outdated(has, trust, rotation);
+    if (!rotation || !rotates_ca(rotation)) return is_outdated ? has : TrustedCas{named, ""};
+    const std::string& second = rotation->ca_certificate();
+    if (!rotation->is_in_use()) {
+        if (!is_outdated) return {named, second};
+        return has.own == second ? has : TrustedCas{has.own, second};
+    }
+    // The members that have not switched yet have the CA that this node had. After a recovery, that
+    // is not the one that the rotation names as its predecessor.
+    if (is_outdated || has.own == named) return has;
+    return {named, has.other == named ? has.own : second};
+}
+
+std::uint64_t next_ca_ms(const TrustedCas& has, const proto::Trust& trust, std::uint64_t now_ms) {
+    constexpr std::uint64_t kSecondMs = 1000;
+    return std::max({now_ms, ca_created_ms(has.own) + kSecondMs,
+                     ca_created_ms(trust.ca_certificate()) + kSecondMs});
+}
+
+}  // namespace hamster::cluster
