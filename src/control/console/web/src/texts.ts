@@ -1862,7 +1862,7 @@ export const t = {
     drainOn: "Go on draining",
     drainsNow: (node: string) => `${node} is being drained`,
     drainTitle: (node: string) => `Drain ${node}?`,
-    eraseDisk: "Erase its disk before it leaves your hands",
+    eraseDisk: "Erase the disk before it leaves your hands",
     eraseDiskHint:
       "It still holds the metadata, the cluster secret and maybe remains of objects. If you cannot erase it, change the keys as after a theft.",
     fullIn: "Full in",
@@ -2152,6 +2152,9 @@ export const t = {
     drainHint:
       "Its shards move to the other disks. You can cancel that. When it is empty, you can remove it.",
     draining: "Moving its shards away",
+    twoRemain: (disk: string) =>
+      `Without ${disk}, only two disks remain. While either of them is out, all uploads fail.`,
+    wasRemoved: (disk: string) => `Somebody else has removed ${disk} meanwhile.`,
     dyingAdvice: "It still works, but it may be dying. Replace it while it can be read.",
     fastDir: "Fast directory",
     filling: "Filling",

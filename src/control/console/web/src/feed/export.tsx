@@ -30,7 +30,7 @@ import {
   formatCount,
   formatTime,
   openDialog,
-  sentenceOf,
+  proseOf,
   showMessage,
   toast,
   useForm,
@@ -53,7 +53,7 @@ function showSetUp(state: AuditExportState): void {
     <>
       {state.warnings.map((warning) => (
         <Notice tone="warning">
-          <Prose text={sentenceOf(warning)} />
+          <Prose text={proseOf(warning)} />
         </Notice>
       ))}
       <PublicKey state={state} />
@@ -208,7 +208,7 @@ function Standing({ state }: { state: AuditExportState }) {
     text && (
       <Notice tone="danger" title={title}>
         <p class="feed-sentence">
-          <Prose text={sentenceOf(text)} />
+          <Prose text={proseOf(text)} />
         </p>
       </Notice>
     );

@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { RequestError } from "../api";
 import { Manual, Prose } from "../operator/words";
 import { t } from "../texts";
-import { Empty, type Load, Loaded, sentenceOf } from "../ui";
+import { Empty, type Load, Loaded, proseOf } from "../ui";
 
 /** Of an operation that only reads, and has no other conflict. */
 export function isBeforeUpgrade(error: unknown): boolean {
@@ -15,7 +15,7 @@ export function NotUpgraded({ error }: { error: unknown }) {
   return (
     <Empty icon="arrowUp" title={t.audit.notUpgraded}>
       <p>
-        <Prose text={sentenceOf(error)} />
+        <Prose text={proseOf(error)} />
       </p>
       <Manual page="docs/guides/upgrades.md" />
     </Empty>

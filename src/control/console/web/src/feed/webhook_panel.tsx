@@ -22,7 +22,7 @@ import {
   formatCount,
   formatDuration,
   formatPercent,
-  sentenceOf,
+  proseOf,
   toast,
   useAction,
   visible,
@@ -84,7 +84,7 @@ function TestResult({ test }: { test: WebhookTest }) {
       >
         {error && (
           <p class="feed-sentence">
-            <Prose text={sentenceOf(error)} />
+            <Prose text={proseOf(error)} />
           </p>
         )}
         <p>
@@ -160,7 +160,7 @@ export function WebhookFacts({ webhook }: { webhook: WebhookInfo }) {
           title={t.webhooks.failingFor(formatDuration(webhook.failing_seconds))}
         >
           <p class="feed-sentence">
-            <Prose text={sentenceOf(error)} />
+            <Prose text={proseOf(error)} />
           </p>
           <p>{t.webhooks.failingHint}</p>
         </Notice>

@@ -29,6 +29,7 @@ import {
   formatBytes,
   formatCount,
   formatDuration,
+  proseOf,
   sentenceOf,
   toast,
   useAction,
@@ -249,7 +250,7 @@ export function LinkPanel({ link }: { link: LinkReport }) {
           title={t.replication.failingFor(formatDuration(link.failing_seconds))}
         >
           <p class="replication-text">
-            <Prose text={sentenceOf(link.error)} />
+            <Prose text={proseOf(link.error)} />
           </p>
         </Notice>
       )}

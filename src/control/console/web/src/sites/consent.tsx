@@ -20,6 +20,7 @@ import {
   Table,
   type Tone,
   openDialog,
+  proseOf,
   sentenceOf,
   useAction,
   visible,
@@ -50,7 +51,7 @@ function Review({ item, onClose }: { item: ConsentItem; onClose: () => void }) {
       size="wide"
       danger
       title={visible(nameOf(item))}
-      description={<Prose text={sentenceOf(item.why)} />}
+      description={<Prose text={proseOf(item.why)} />}
       submit={decides && item.can_be_accepted ? t.sites.accept : undefined}
       onSubmit={() => change("POST /v1/site/consent/decide", { accept: [item.digest] })}
       footer={

@@ -18,7 +18,7 @@ import {
   basedOn,
   changedFields,
   openForm,
-  sentenceOf,
+  proseOf,
   showMessage,
   visible,
 } from "../ui";
@@ -35,7 +35,7 @@ export function showOutcome({ token, warning, shown_url: url = "" }: Partial<Pai
       {token && <Secret label={t.sites.token} text={token} />}
       {warning && (
         <Notice tone="warning">
-          <Prose text={sentenceOf(warning)} />
+          <Prose text={proseOf(warning)} />
         </Notice>
       )}
     </>,

@@ -1,6 +1,12 @@
 // Making a folder exactly as it was. The cluster does that; the page first shows what will change.
-import type { RestoreCounts, RestoreKey, RestorePreview, RestoreSetting } from "api-types";
-import { useLayoutEffect, useState } from "preact/hooks";
+import type {
+  RestoreCounts,
+  RestoreKey,
+  RestorePreview,
+  RestoreReport,
+  RestoreSetting,
+} from "api-types";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { admin, keepSessionAlive, refusalOf } from "../api";
 import { Store } from "../store";
@@ -164,6 +170,21 @@ export function Settings({ settings = [] }: { settings?: readonly RestoreSetting
   );
 }
 
+/** The dialog scrolls to them, because its choices can fill it while its button is in reach. */
+function Warnings({ report }: { report: RestoreReport }) {
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => void box.current?.scrollIntoView({ block: "nearest" }), []);
+  return (
+    <div class="stack" ref={box}>
+      {report.warnings.map((warning, at) => (
+        <Notice key={at} tone="warning">
+          {formatSentence(warning)}
+        </Notice>
+      ))}
+    </div>
+  );
+}
+
 function Plan({ sum }: { sum: RestorePreview }) {
   const { counts, keys, report, settings } = sum;
   const { reverted = 0, not_reverted: notReverted = 0, unreadable = 0 } = counts;
@@ -174,6 +195,7 @@ function Plan({ sum }: { sum: RestorePreview }) {
   if (changed > 0) notes.unshift(t.restore.keeps);
   return (
     <>
+      {report && report.warnings.length > 0 && <Warnings report={report} />}
       {!changesAny(sum) ? (
         <p>
           {leftOut + notReverted + unreadable > 0 || settings?.length || sum.unknown_before
@@ -191,11 +213,6 @@ function Plan({ sum }: { sum: RestorePreview }) {
         />
       )}
       <Settings settings={settings} />
-      {report?.warnings.map((warning, at) => (
-        <Notice key={at} tone="warning">
-          {formatSentence(warning)}
-        </Notice>
-      ))}
       {notes.length > 0 && <Notice>{notes.join(" ")}</Notice>}
       {changed > 0 && <Keys title={t.restore.changes} keys={keys.filter(isChange)} of={changed} />}
       {leftOut > 0 && (

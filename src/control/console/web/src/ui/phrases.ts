@@ -8,7 +8,7 @@ import { visible } from "./name";
 function shown({ kind, text }: Phrase, at: number): string {
   switch (kind) {
     case "words":
-      return at === 0 ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+      return withQuotedCommands(at === 0 ? text.charAt(0).toUpperCase() + text.slice(1) : text);
     case "quoted":
     case "object":
       // No text can end its quotes, and go on as a part of the sentence.
@@ -36,9 +36,11 @@ export function withLocalTimes(text: string): string {
   return text.replace(UTC_TIME, (time) => formatTime(time, "second"));
 }
 
+export function withQuotedCommands(text: string): string {
+  return text.replace(/`(hamster [^`]+)`/g, (_, command: string) => t.transfer.quoted(command));
+}
+
 /** For a plain text that was worded for a terminal, with times in UTC and commands in backticks. */
 export function formatServerText(text: string): string {
-  return withLocalTimes(text).replace(/`(hamster [^`]+)`/g, (_, command: string) =>
-    t.transfer.quoted(command),
-  );
+  return withQuotedCommands(withLocalTimes(text));
 }

@@ -7,6 +7,7 @@ import { t } from "../texts";
 import { Button } from "./button";
 import { Icon, type IconName } from "./icon";
 import { visible } from "./name";
+import { withQuotedCommands } from "./phrases";
 
 export type Tone = "neutral" | "accent" | "info" | "ok" | "warning" | "danger";
 
@@ -57,11 +58,16 @@ export function Notice({ tone = "info", icon, title, actions, alert, children }:
   );
 }
 
-/** The server's messages may quote names, and begin in lower case. */
-export function sentenceOf(error: unknown): string {
+/** The server's messages may quote names, and begin in lower case. For `Prose`. */
+export function proseOf(error: unknown): string {
   const lines = messageOf(error).trim().split("\n");
   const text = lines.map((line) => visible(line.trim())).join("\n");
   return text.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase());
+}
+
+/** The same as plain text, without the backticks around commands. */
+export function sentenceOf(error: unknown): string {
+  return withQuotedCommands(proseOf(error));
 }
 
 interface ErrorBoxProps {

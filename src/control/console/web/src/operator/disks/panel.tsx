@@ -27,7 +27,15 @@ import { isDown, membersOf, toneOfDisk } from "../facts";
 import { EraseDisk } from "../node_questions";
 import { Manual, NodeCommand, Prose } from "../words";
 import { Job } from "../work";
-import { isDrainedByOperator, isEmpty, isOut, linkTo, lookOf, spaceOf } from "./facts";
+import {
+  countStaying,
+  isDrainedByOperator,
+  isEmpty,
+  isOut,
+  linkTo,
+  lookOf,
+  spaceOf,
+} from "./facts";
 import { NewDisk } from "./new_disk";
 import { drain, remove, tryAgain, undrain } from "./questions";
 
@@ -84,8 +92,9 @@ function Doings(props: DiskProps) {
   );
 }
 
-function Actions(props: DiskProps) {
-  const { member, disk } = props;
+function Actions(props: DiskProps & { status: Status }) {
+  const { member, disk, status } = props;
+  const staying = membersOf(status).reduce((sum, one) => sum + countStaying(one), 0);
   const cancel = useAction(() => undrain(disk));
   const isIll = isOut(disk) || disk.health === "degraded";
   const isDraining = isDrainedByOperator(disk);
@@ -102,7 +111,7 @@ function Actions(props: DiskProps) {
           <Button onClick={() => void tryAgain(disk)}>{t.disks.tryAgain}</Button>
         )}
         {canDrain && may("admin:DrainDisk") && (
-          <Button onClick={() => void drain(disk)}>{t.operator.drain}</Button>
+          <Button onClick={() => void drain(disk, staying)}>{t.operator.drain}</Button>
         )}
         {isDraining && !member.leaving && may("admin:UndrainDisk") && (
           <Button busy={cancel.busy} onClick={() => cancel.run()}>
@@ -163,7 +172,7 @@ function Space({ disk }: { disk: DiskStatus }) {
   );
 }
 
-function Details(props: DiskProps) {
+function Details(props: DiskProps & { status: Status }) {
   const { disk } = props;
   const { text, tone } = lookOf(disk);
   const state = disk.state !== "active" && t.disks.states[disk.state];
@@ -219,7 +228,7 @@ export function DiskPanel({ status, name }: { status: Status; name: string }) {
   const isGone = !found && members.length > 0;
   return (
     <SidePanel title={name} onClose={() => go(href(["nodes"], { filter }))}>
-      {found && <Details {...found} />}
+      {found && <Details {...found} status={status} />}
       {isGone && last && (
         <>
           <Notice alert tone="ok">

@@ -1,16 +1,23 @@
 // What can be done to one disk, each with its question.
 import type { DiskDrain, DiskStatus } from "api-types";
 
+import { RequestError } from "../../api/errors";
 import { t } from "../../texts";
-import { confirm, toast } from "../../ui";
+import { Notice, confirm, toast } from "../../ui";
 import { EraseDisk, SmallerProfile } from "../node_questions";
 import { change } from "../status";
 
-export async function drain({ disk, disk_id }: DiskStatus): Promise<void> {
+/** `staying`: the disks of the whole cluster that take shards, with this one. */
+export async function drain({ disk, disk_id }: DiskStatus, staying: number): Promise<void> {
   const answers: DiskDrain[] = [];
   await confirm({
     title: t.operator.drainTitle(disk),
-    body: t.disks.drainHint,
+    body: (
+      <div class="stack">
+        <p>{t.disks.drainHint}</p>
+        {staying === 3 && <Notice tone="warning">{t.disks.twoRemain(disk)}</Notice>}
+      </div>
+    ),
     action: t.operator.drain,
     run: async () => answers.push(await change("POST /v1/disks/drain", { disk: disk_id })),
   });
@@ -41,7 +48,11 @@ export async function remove({ disk, disk_id }: DiskStatus): Promise<void> {
     ),
     action: t.operator.remove,
     danger: true,
-    run: () => change("POST /v1/disks/remove", { disk: disk_id }),
+    run: () =>
+      change("POST /v1/disks/remove", { disk: disk_id }).catch((error: unknown) => {
+        if (!(error instanceof RequestError) || error.status !== 404) throw error;
+        toast(t.disks.wasRemoved(disk));
+      }),
   });
 }
 
