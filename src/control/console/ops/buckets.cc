@@ -9,8 +9,8 @@
 #include "base/encoding.h"
 #include "console/ops/bucket_cards.h"
 #include "console/ops/name_filter.h"
+#include "console/ops/named_bucket.h"
 #include "console/ops/public_keys.h"
-#include "s3/front/bucket_name.h"
 
 namespace hamster::console {
 
@@ -199,19 +199,16 @@ Task<Outcome<BucketsPage>> list_buckets(Call* call, BucketsRequest request) {
 }
 
 Task<Outcome<BucketDetails>> describe_bucket(Call* call, BucketRequest request) {
-    if (!s3::is_valid_bucket_name(request.bucket))
-        co_return std::unexpected(s3::refuse(s3::ErrorCode::kInvalidBucketName).error());
     CO_TRY_ASSIGN(const meta::View view, co_await call->context->metadata->view());
-    CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
-    if (!bucket) co_return std::unexpected(s3::refuse(s3::ErrorCode::kNoSuchBucket).error());
+    CO_TRY_ASSIGN(const proto::Bucket bucket, named_bucket(view, request.bucket));
     SessionClient session_client(*call);
     CO_TRY_ASSIGN(const bool is_hidden, s3::is_hidden_from(s3::rights_of(session_client.who()),
-                                                           view, bucket->bucket_id()));
+                                                           view, bucket.bucket_id()));
     if (is_hidden)
         co_return iam::refuse(iam::kAccessDenied, "The bucket is one of the second site's own.");
     BucketCards cards(&session_client, &view);
-    CO_TRY_ASSIGN(BucketDetails details, cards.details_of(*bucket, request.prefix));
-    CO_TRY_ASSIGN(PublicKeys public_keys, PublicKeys::of(&session_client, &view, *bucket));
+    CO_TRY_ASSIGN(BucketDetails details, cards.details_of(bucket, request.prefix));
+    CO_TRY_ASSIGN(PublicKeys public_keys, PublicKeys::of(&session_client, &view, bucket));
     details.is_public_here =
         public_keys.has(request.prefix.substr(0, request.prefix.rfind('/') + 1));
     CO_TRY(session_client.status());

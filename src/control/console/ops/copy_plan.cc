@@ -6,6 +6,7 @@
 
 #include "base/encoding.h"
 #include "console/ops/access_gain.h"
+#include "console/ops/named_bucket.h"
 #include "console/ops/safeguards.h"
 #include "console/ops/session_client.h"
 #include "crypto/digest.h"
@@ -16,7 +17,6 @@
 #include "meta/view/named_versions.h"
 #include "s3/auth/acl.h"
 #include "s3/auth/authorize.h"
-#include "s3/front/bucket_name.h"
 #include "s3/ops/acl.h"
 #include "s3/ops/checksums.h"
 #include "s3/ops/encryption.h"
@@ -201,11 +201,7 @@ class CopyPlanner {
     }
 
     Outcome<> find_target() {
-        if (!s3::is_valid_bucket_name(request_.to_bucket))
-            return s3::refuse(s3::ErrorCode::kInvalidBucketName);
-        TRY_ASSIGN(auto bucket, view_->bucket(request_.to_bucket));
-        if (!bucket) return s3::refuse(s3::ErrorCode::kNoSuchBucket);
-        to_.bucket = std::move(*bucket);
+        TRY_ASSIGN(to_.bucket, named_bucket(*view_, request_.to_bucket));
         to_.key = request_.to_key;
         return {};
     }

@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "console/ops/named_bucket.h"
 #include "s3/auth/access_check.h"
 #include "s3/auth/request_facts.h"
-#include "s3/front/bucket_name.h"
 
 namespace hamster::console {
 
@@ -47,13 +47,10 @@ bool PublicKeys::has(std::string key) {
 
 runtime::Task<iam::Outcome<PublicKeyList>> find_public_keys(Call* call, PublicKeysRequest request) {
     constexpr std::size_t kKeysBetweenYields = 100;
-    if (!s3::is_valid_bucket_name(request.bucket))
-        co_return std::unexpected(s3::refuse(s3::ErrorCode::kInvalidBucketName).error());
     CO_TRY_ASSIGN(const meta::View view, co_await call->context->metadata->view());
-    CO_TRY_ASSIGN(const auto bucket, view.bucket(request.bucket));
-    if (!bucket) co_return std::unexpected(s3::refuse(s3::ErrorCode::kNoSuchBucket).error());
+    CO_TRY_ASSIGN(const proto::Bucket bucket, named_bucket(view, request.bucket));
     SessionClient session_client(*call);
-    CO_TRY_ASSIGN(PublicKeys public_keys, PublicKeys::of(&session_client, &view, *bucket));
+    CO_TRY_ASSIGN(PublicKeys public_keys, PublicKeys::of(&session_client, &view, bucket));
     PublicKeyList found;
     std::size_t count = 0;
     for (std::string& key : request.keys) {
