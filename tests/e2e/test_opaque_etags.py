@@ -88,7 +88,7 @@ def test_completing_an_upload_confirms_no_guess(node):
 
     def complete(of_part, **more):
         part = {"PartNumber": 1, "ETag": sent["ETag"]} | of_part
-        s3.complete_multipart_upload(**upload, MultipartUpload={"Parts": [part]}, **more)
+        return s3.complete_multipart_upload(**upload, MultipartUpload={"Parts": [part]}, **more)
 
     for _ in "first", "repeated":
         for guess in wrong, right:
@@ -99,7 +99,11 @@ def test_completing_an_upload_confirms_no_guess(node):
         with pytest.raises(ClientError, match="InvalidPart"):
             complete(wrong, **OWN)
         complete(wrong)
-    complete(right, **right, **OWN)
+    assert complete(right, **right, **OWN)["ChecksumCRC32"] == sent["ChecksumCRC32"]
+
+    s3.delete_object(Bucket="guessed", Key="a")
+    for more in right, wrong, right | OWN:
+        assert "ChecksumCRC32" not in complete({}, **more)
 
 
 def test_a_form_and_the_default_of_a_bucket(node):

@@ -195,6 +195,9 @@ CommandResult apply_complete_upload(Txn& txn, const proto::CompleteUpload& comma
     finished.set_key(command.key());
     finished.set_parts_hash(hash_of_list(command));
     *finished.mutable_answer() = answer;
+    // This row can outlast the version, without which nobody's right to decrypt can be checked.
+    if (!upload->etag_key().empty() && answer.has_checksum())
+        finished.mutable_answer()->mutable_checksum()->clear_value();
     if (upload->has_start()) *finished.mutable_start() = upload->start();
     TRY(remember_finished(txn, *id, std::move(finished)));
     return answer;

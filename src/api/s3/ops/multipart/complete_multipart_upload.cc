@@ -110,26 +110,37 @@ S3Error refusal_of(const proto::Answer& answer, const base::UploadId& id,
     return error;
 }
 
+// Whether this is the remembered result of an upload with opaque ETags. Only the version has the
+// value of its checksum, so that no guess at it can be tested once the version has gone.
+bool lacks_checksum_value(const proto::Answer& answer) {
+    return answer.checksum().algorithm() != proto::CHECKSUM_NONE &&
+           answer.checksum().value().empty();
+}
+
 // The version that an answer tells of, as far as the reply needs it. Of an upload that had ended
 // before, it is the stored one; nullopt: that has gone.
-S3Result<std::optional<proto::Version>> completed_version(
-    const BucketAccess& access, const std::string& key, const std::optional<proto::Upload>& upload,
-    const proto::Answer& answer) {
-    if (upload) {
+runtime::Task<S3Result<std::optional<proto::Version>>> completed_version(
+    const BucketAccess* access, const std::optional<proto::Upload>* upload,
+    const proto::Answer* answer) {
+    if (*upload && !lacks_checksum_value(*answer)) {
         proto::Version made;
-        *made.mutable_headers() = upload->headers();
-        *made.mutable_encryption() = upload->encryption();
-        made.set_size(answer.size());
-        made.set_modified_ms(answer.modified_ms());
-        return made;
+        *made.mutable_headers() = (*upload)->headers();
+        *made.mutable_encryption() = (*upload)->encryption();
+        made.set_size(answer->size());
+        made.set_modified_ms(answer->modified_ms());
+        co_return made;
     }
-    const auto id = base::VersionId::from_bytes(answer.version_id());
-    auto found = access.view.version(access.id, key, id.value_or(base::VersionId{}));
-    if (!found) return std::unexpected(from_error(found.error()));
-    const bool is_same = *found && (*found)->etag() == answer.etag() &&
-                         (*found)->modified_ms() == answer.modified_ms();
-    if (!is_same) return std::nullopt;
-    return std::move(*found);
+    Result<meta::View> view = access->view;
+    // Another request has completed the upload since this one took its view.
+    if (*upload) view = co_await access->context->metadata->view();
+    if (!view) co_return std::unexpected(from_error(view.error()));
+    const auto id = base::VersionId::from_bytes(answer->version_id());
+    auto found = view->version(access->id, access->request->key(), id.value_or(base::VersionId{}));
+    if (!found) co_return std::unexpected(from_error(found.error()));
+    const bool is_same = *found && (*found)->etag() == answer->etag() &&
+                         (*found)->modified_ms() == answer->modified_ms();
+    if (!is_same) co_return std::nullopt;
+    co_return std::move(*found);
 }
 
 // A checksum tells about the content, so it is only for a caller who may decrypt. Of a version that
@@ -165,6 +176,7 @@ bool is_other_checksum(const proto::Checksum& claimed, const proto::Checksum& st
 // would get.
 proto::Answer check_repeated_complete(const proto::CompleteUpload& complete, proto::Answer answer,
                                       const std::optional<proto::Version>& version) {
+    if (version && lacks_checksum_value(answer)) *answer.mutable_checksum() = version->checksum();
     const proto::Checksum& whole = answer.checksum();
     const bool takes_any = whole.algorithm() == kDefaultChecksum;  // as in reconcile_checksums()
     const int known = version ? std::min(version->parts_size(), complete.parts_size()) : 0;
@@ -182,7 +194,7 @@ proto::Answer check_repeated_complete(const proto::CompleteUpload& complete, pro
     } else if (type != proto::CHECKSUM_TYPE_UNSPECIFIED && type != whole.type()) {
         answer.set_status(proto::Answer::INVALID_REQUEST);
         answer.set_detail("the checksum type is not that of the upload");
-    } else if (is_other_checksum(complete.checksum(), whole)) {
+    } else if (!lacks_checksum_value(answer) && is_other_checksum(complete.checksum(), whole)) {
         answer.set_status(proto::Answer::BAD_CHECKSUM);
     }
     return answer;
@@ -292,7 +304,7 @@ runtime::Task<S3Result<Reply>> complete_multipart_upload(Context* context,
                   co_await commit_body(context, access.request, std::move(command), nullptr));
     if (!outcome.ok()) co_return std::unexpected(refusal_of(outcome.answer, id, complete));
     CO_TRY_ASSIGN(const auto version,
-                  completed_version(access, request->key(), *upload, outcome.answer));
+                  co_await completed_version(&access, &*upload, &outcome.answer));
     CO_TRY_ASSIGN(const bool shows_checksum, may_see_checksum(access, request->key(), version));
     if (version && !shows_checksum) {
         CO_TRY(forbid_checksum_guesses(complete));
