@@ -172,6 +172,25 @@ def test_what_was_changed_here_or_comes_from_another_minio_stays(fresh, tmp_path
     importing(fresh, *export.flags(), *MIRROR, "-accept", "deleted")
 
 
+def test_an_import_gives_no_role_admin_actions(fresh, tmp_path):
+    export, iam = Export(tmp_path), iam_of(fresh)
+    export["policies"]["held"] = reading("files/*")
+    importing(fresh, *export.flags())
+    trust = {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": "000000000000"}}
+    iam.create_role(RoleName="any", AssumeRolePolicyDocument=json.dumps({"Statement": [trust]}))
+    held = iam.list_policies(Scope="Local")["Policies"][0]
+    iam.attach_role_policy(RoleName="any", PolicyArn=held["Arn"])
+
+    wide = reading("*", Action=["*", "admin:*", "sts:AssumeRole"])
+    export["policies"].update(held=wide, new=wide)
+    told = json.loads(importing(fresh, *export.flags(), *MIRROR, "-json", codes=[4]).stdout)
+    outcomes = {one["name"]: one["outcome"] for one in told["iam"]["items"]}
+    assert outcomes == {"held": "left_out", "new": "narrowed"}
+    stored = fresh.verb("export").stdout
+    assert "s3:*" in stored and "admin:" not in stored
+    assert "admin actions" not in fresh.verb("status").stdout
+
+
 def test_the_preview_lists_the_keys_that_end_with_a_replaced_secret(fresh, tmp_path):
     export = Export(tmp_path)
     export["policies"]["read"] = reading("files/*")

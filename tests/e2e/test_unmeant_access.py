@@ -6,8 +6,9 @@ import json
 import pytest
 import urllib3
 from botocore.exceptions import ClientError
-from declaring import applied, refused
+from declaring import SECRET, applied, refused
 from hamster_process import Hamster
+from paired_sites import said
 from test_site_identities import document
 from test_without_role import (
     ACCOUNT,
@@ -147,6 +148,29 @@ def test_a_role_with_admin_actions_does_not_trust_the_whole_account(node, tmp_pa
     applied(node, file, "-force")
     assert "the role any, which has admin actions" in node.verb("status").stdout
     iam.tag_role(RoleName="any", Tags=[{"Key": "k", "Value": "v"}])
+
+
+def test_a_restore_opens_an_admin_role_only_to_the_users_of_its_snapshot(tmp_path):
+    def role(who):
+        trust = {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": ACCOUNT + who}}
+        return {"trust": document(trust), "policies": ["operator"]}
+
+    def roles_of(store):
+        return sorted(one["RoleName"] for one in client(store, "iam").list_roles()["Roles"])
+
+    (tmp_path / "password").write_text(SECRET)
+    repository = f"{tmp_path}/repository -password-file {tmp_path}/password"
+    with Hamster() as old, Hamster() as empty, Hamster() as used:
+        roles = {"open": role("root"), "closed": role("user/olga")}
+        applied(old, {"buckets": ["lake"], "users": ["olga"], "roles": roles}, "-force")
+        said(old, f"backup add all -to {repository} -force")
+        said(old, "backup run all")
+        said(empty, f"backup restore -from {repository} -force")
+        assert roles_of(empty) == ["closed", "open"]
+        user(used, "other", rule("*"))
+        told = said(used, f"backup restore -from {repository} -force", 4)
+        assert "The role open is not restored" in told
+        assert roles_of(used) == ["closed"]
 
 
 def test_policy_test_considers_acls(node):

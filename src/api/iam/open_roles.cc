@@ -44,18 +44,16 @@ bool allows_admin_action(std::string_view document) {
 }
 
 // `put` is an entity that takes the place of the stored one, or null.
-Result<bool> is_open_admin_role(const meta::View& view, const proto::Entity& role,
-                                const proto::Entity* put) {
+Result<bool> is_open_in(const meta::View& view, const proto::Entity& role,
+                        const proto::Entity* put) {
     if (!trusts_whole_account(role.trust_policy())) return false;
-    for (const proto::Pair& own : role.inline_policies()) {
-        if (allows_admin_action(own.value())) return true;
-    }
+    std::vector<proto::Entity> attached;
     for (const std::string& arn : role.attached()) {
         TRY_ASSIGN(auto policy, s3::policy_by_arn(view, arn));
-        if (policy && put != nullptr && put->id() == policy->id()) policy = *put;
-        if (policy && allows_admin_action(s3::document_of(*policy))) return true;
+        if (policy)
+            attached.push_back(put != nullptr && put->id() == policy->id() ? *put : *policy);
     }
-    return false;
+    return is_open_admin_role(role, attached);
 }
 
 }  // namespace
@@ -117,11 +115,17 @@ std::optional<std::string> newly_open_audience(const proto::Entity& old,
     return std::nullopt;
 }
 
+bool is_open_admin_role(const proto::Entity& role, std::span<const proto::Entity> attached) {
+    return trusts_whole_account(role.trust_policy()) &&
+           (std::ranges::any_of(role.inline_policies(), allows_admin_action, &proto::Pair::value) ||
+            std::ranges::any_of(attached, allows_admin_action, s3::document_of));
+}
+
 Result<std::vector<std::string>> admin_roles_open_to_account(const meta::View& view) {
     TRY_ASSIGN(const auto roles, view.entities(proto::Entity::ROLE));
     std::vector<std::string> names;
     for (const proto::Entity& role : roles) {
-        TRY_ASSIGN(const bool is_open, is_open_admin_role(view, role, nullptr));
+        TRY_ASSIGN(const bool is_open, is_open_in(view, role, nullptr));
         if (is_open) names.push_back(role.name());
     }
     return names;
@@ -134,11 +138,11 @@ Result<std::string> why_opens_admin_role(const meta::View& view, const proto::En
         TRY_ASSIGN(roles, view.entities(proto::Entity::ROLE));
     }
     for (const proto::Entity& role : roles) {
-        TRY_ASSIGN(const bool is_open, is_open_admin_role(view, role, &put));
+        TRY_ASSIGN(const bool is_open, is_open_in(view, role, &put));
         if (!is_open) continue;
         TRY_ASSIGN(const auto stored, view.entity_by_id(role.id()));
         TRY_ASSIGN(const bool was_open,
-                   is_open_admin_role(view, stored.value_or(proto::Entity()), nullptr));
+                   is_open_in(view, stored.value_or(proto::Entity()), nullptr));
         if (was_open) continue;
         return fmt::format(
             "the role {} would have admin actions and trust the whole account, so every user whose "

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,8 +35,10 @@ Outcome<> check_trust_stays_closed(const meta::View& view, const proto::Entity& 
 // if there is none. Both are states of a provider, and give nothing unless they are approved.
 std::optional<std::string> newly_open_audience(const proto::Entity& old, const proto::Entity& next);
 
-// Returns the names of the roles that have admin actions, and that every user can assume whose
-// policies allow all actions. It reads all roles.
+// Whether the role has admin actions, and every user can assume it whose policies allow all
+// actions. `attached` are its managed policies.
+bool is_open_admin_role(const proto::Entity& role, std::span<const proto::Entity> attached);
+// Returns the names of such roles. It reads all roles.
 Result<std::vector<std::string>> admin_roles_open_to_account(const meta::View& view);
 
 // Returns why storing `put` would make such a role, or an empty string if it would not.

@@ -13,9 +13,12 @@
 #include "backup/restore/namesakes.h"
 #include "backup/restore/settings_commands.h"
 #include "base/ascii_case.h"
+#include "iam/open_roles.h"
+#include "iam/rules.h"
 #include "meta/schema/site.h"
 #include "meta/view/bucket_settings.h"
 #include "meta/view/restored_store.h"
+#include "s3/auth/built_in_policies.h"
 #include "s3/auth/principals.h"
 #include "sites/description_check.h"
 #include "sites/description_text.h"
@@ -297,6 +300,25 @@ class Planner {
         }
     }
 
+    // The consent to such a role was given for the identities of the snapshot's store.
+    [[nodiscard]] bool opens_admin_role_to_others(const Entity& role) const {
+        if (role.kind() != Entity::ROLE) return false;
+        std::vector<Entity> attached;
+        const auto add_if_attached = [&](const Entity& one) {
+            if (one.kind() == Entity::POLICY && iam::has(role.attached(), s3::arn_of(one)))
+                attached.push_back(one);
+        };
+        for (const Entity& one : s3::built_in_policies()) add_if_attached(one);
+        for (const auto& [id, item] : plan_.target.entities) add_if_attached(entity_in(item));
+        const auto is_other = [this](const auto& one) {
+            const Entity::Kind kind = entity_in(one.second).kind();
+            return (kind == Entity::USER || kind == Entity::ROLE) &&
+                   !wanted_.entities.contains(one.first);
+        };
+        return iam::is_open_admin_role(role, attached) &&
+               std::ranges::any_of(here_.entities, is_other);
+    }
+
     // Without one of its groups or policies, an identity could lack a Deny.
     [[nodiscard]] std::string_view obstacle_to(const Described& wanted) const {
         const Entity& entity = entity_in(wanted);
@@ -309,6 +331,11 @@ class Planner {
         if (std::ranges::any_of(entity.attached(), is_left) ||
             std::ranges::any_of(entity.groups(), is_left)) {
             return "is not restored, because one of its groups or policies is not";
+        }
+        if (opens_admin_role_to_others(entity)) {
+            return "is not restored: it has admin actions and trusts the whole account, which here "
+                   "has users or roles that the snapshot lacks. Create it with a trust policy that "
+                   "names its users";
         }
         return {};
     }
