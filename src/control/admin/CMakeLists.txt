@@ -32,7 +32,7 @@ hamster_module(admin
         ops/site/site_versions.cc
         ops/declare/apply.cc ops/declare/difference.cc ops/declare/next_command.cc ops/declare/next_of_bucket.cc
         ops/declare/next_of_cluster.cc ops/declare/next_of_identities.cc ops/declare/plan.cc
-        ops/declare/ending.cc ops/declare/grants.cc
+        ops/declare/ending.cc ops/declare/grants.cc ops/declare/names.cc
         ops/site/site_status.cc ops/site/site_verdict.cc ops/site/sites.cc
         ops/transfer/link_status.cc ops/transfer/remotes.cc ops/transfer/replication.cc
         ops/transfer/replica_consent.cc ops/transfer/import_report.cc ops/transfer/comparison_run.cc

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "admin/ops/declare/apply.h"
@@ -45,6 +46,12 @@ Result<DeclaredFile> read_declared_file(const std::string& path, const Terminal&
     if (!file.faults.empty()) {
         const Error error = admin::error_of_faults(out.source, std::move(file.faults));
         return fail(error.code, without_controls(error.context));
+    }
+    if (!declaration::name_of_file(out.source).empty()) {
+        // Links stay unresolved: they often lead to a new folder for each version of the file.
+        std::error_code error;
+        out.source = std::filesystem::absolute(path, error).lexically_normal().string();
+        if (error) return fail(Code::kIo, fmt::format("{}: {}", path, error.message()));
     }
     out.text = std::move(file.text);
     out.declaration = std::make_shared<const declaration::Declaration>(std::move(file.declaration));

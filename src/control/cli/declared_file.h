@@ -15,7 +15,7 @@
 namespace hamster::cli {
 
 struct DeclaredFile {
-    std::string source;
+    std::string source;  // the absolute path, which tells files without a `name` apart
     std::string text{};
     std::map<std::string, std::string> secrets{};  // by their references
     std::shared_ptr<const declaration::Declaration> declaration{};

@@ -190,20 +190,21 @@ jobs::Step DeclarationApplier::record_grants() {
         if (node_->metadata->level() < meta::kRecordsGrantsFrom)
             co_return jobs::Next::waits_for("the upgrade of all nodes");
         const auto first = *unrecorded_.begin();
+        const admin::DeclarationName name{first.first};
         admin::WholeNodeCall call(node_);
-        CO_TRY(co_await admin::adopt_grants(&call, first.second.get(), first.first));
+        CO_TRY(co_await admin::adopt_grants(&call, first.second.get(), name));
         unrecorded_.erase(first.first);
     }
     co_return jobs::Next::done();
 }
 
-// The file of a node that has run before is the successor of its earlier one. That of a new node
-// may be any file.
+// The file of a node that has run before is the successor of the earlier one at its path. That of a
+// new node may be any file.
 admin::DeclarationName DeclarationApplier::name_of(const Declared& one,
                                                    const declaration::Declaration& wanted) const {
     using Origin = admin::DeclarationName::Origin;
     const bool is_sure = !is_first_start_ || !wanted.name.empty();
-    return {one.name, is_sure ? Origin::kGiven : Origin::kFile};
+    return {one.name, is_sure ? Origin::kGiven : Origin::kFile, one.source};
 }
 
 bool DeclarationApplier::is_level_low() const {
@@ -275,7 +276,8 @@ Task<Result<void>> DeclarationApplier::apply(const Declared* one) {
         CO_TRY(co_await announce(wanted.get(), one->source, false, admin::DeclarationName()));
         CO_TRY(co_await report_drift(wanted.get(), one->source));
         admin::WholeNodeCall call(node_);
-        CO_TRY(co_await admin::adopt_grants(&call, wanted.get(), one->name));
+        const admin::DeclarationName name = name_of(*one, *wanted);
+        CO_TRY(co_await admin::adopt_grants(&call, wanted.get(), name));
     } else {
         CO_TRY(co_await apply_new(*wanted, one, *viewed));
     }

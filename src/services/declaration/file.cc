@@ -215,7 +215,9 @@ DeclarationFile read_declaration(std::string_view bytes, const ReferenceReader& 
 }
 
 std::string name_of_file(std::string_view path) {
-    if (path == kStandardInput || path == "/dev/stdin" || path.contains("/fd/")) return {};
+    const bool is_descriptor =
+        path.starts_with("/dev/fd/") || (path.starts_with("/proc/") && path.contains("/fd/"));
+    if (path == kStandardInput || path == "/dev/stdin" || is_descriptor) return {};
     path.remove_prefix(path.rfind('/') + 1);
     if (const std::size_t dot = path.rfind('.'); dot != 0) path = path.substr(0, dot);
     return base::as_valid_utf8(path.substr(0, kMaxNameBytes));

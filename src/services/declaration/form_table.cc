@@ -516,7 +516,7 @@ constexpr Form kDeclarationName{
 
 const Form& form_of_sections() {
     static const Field kFileFields[] = {
-        {"name", &kDeclarationName, "", "Tells this declaration from others. Default: the file's."},
+        {"name", &kDeclarationName, "", "Tells this declaration from others. Default: its path."},
         {"settings", &kSettings, "", "What holds for the whole cluster."},
         {"master-keys", &kMasterKeys, "", "Master keys for SSE-KMS, by name."},
         {"buckets", &form_of_buckets(), "", "Buckets, by name."},

@@ -138,16 +138,27 @@ Result<void> check_is_same(const DeclarationName& name, const GrantRecords& gran
                            const Plan& plan, const std::string& source) {
     constexpr std::size_t kMostShown = 5;
     using Origin = DeclarationName::Origin;
-    if (plan.ended.empty() || name.origin == Origin::kGiven ||
-        (name.origin == Origin::kFile && grants.overlaps())) {
-        return {};
-    }
+    const std::string& predecessor = grants.succession().predecessor;
+    const bool has_other_path = !predecessor.empty() && is_path_name(name.text);
+    const bool is_same = name.origin == Origin::kGiven ||
+                         (name.origin == Origin::kFile && (grants.overlaps() || grants.is_empty()));
+    if (plan.ended.empty() || (is_same && !has_other_path)) return {};
     const std::string text = fmt::format(
-        "it has no `name`, and lacks what the declaration {0} has granted: {1}{2}. To end that, "
-        "add the line `name: {0}`. If this is another declaration, give it another name",
-        name.text, fmt::join(plan.ended | std::views::take(kMostShown), ", "),
-        plan.ended.size() > kMostShown ? ", and more" : "");
+        "it has no `name`, and lacks what the declaration {} has granted: {}{}. To end that, "
+        "add the line `name: {}`. If this is another declaration, give it another name",
+        has_other_path ? predecessor : name.text,
+        fmt::join(plan.ended | std::views::take(kMostShown), ", "),
+        plan.ended.size() > kMostShown ? ", and more" : "", short_name_of(name.text));
     return std::unexpected(error_of_faults(source, {{0, text}}));
+}
+
+void warn_of_namesakes(const GrantRecords& grants, Plan* plan) {
+    const std::vector<std::string>& namesakes = grants.succession().namesakes;
+    if (namesakes.empty()) return;
+    plan->answer.warnings.push_back(
+        fmt::format("it has no resource in common with {}, so it is another declaration, and ends "
+                    "none of the grants there",
+                    fmt::join(namesakes, " or ")));
 }
 
 Task<Result<void>> commit_records(WholeNodeCall* node, std::vector<proto::Command> commands) {
@@ -169,31 +180,25 @@ Task<Result<void>> settle_records(WholeNodeCall* node, const GrantRecords* grant
 }
 
 // Returns nullopt if nothing is recorded for the declaration.
-Result<std::optional<GrantRecords>> records_of(const meta::View& view, const std::string& name,
+Result<std::optional<GrantRecords>> records_of(const meta::View& view, const DeclarationName& name,
                                                const declaration::Declaration& declaration) {
     TRY_ASSIGN(const proto::Level level, view.level());
-    if (name.empty() || level.level() < meta::kRecordsGrantsFrom) return std::nullopt;
+    if (name.text.empty() || level.level() < meta::kRecordsGrantsFrom) return std::nullopt;
     return GrantRecords::of(view, name, declaration);
 }
 
 }  // namespace
 }  // namespace declare
 
-DeclarationName name_of_declaration(const declaration::Declaration& declaration,
-                                    std::string_view source) {
-    using Origin = DeclarationName::Origin;
-    if (!declaration.name.empty()) return {declaration.name, Origin::kGiven};
-    std::string name = declaration::name_of_file(source);
-    if (name.empty()) return {"input", Origin::kPipe};
-    return {std::move(name), Origin::kFile};
-}
-
 Task<Result<void>> adopt_grants(WholeNodeCall* node, const declaration::Declaration* declaration,
-                                std::string name) {
+                                DeclarationName name) {
     CO_TRY_ASSIGN(const meta::View view, co_await node->metadata->view());
     auto work = [&] { return declare::records_of(view, name, *declaration); };
-    CO_TRY_ASSIGN(const auto grants, co_await runtime::run_blocking(&node->control->pool, work,
-                                                                    runtime::WorkKind::kComputes));
+    auto read =
+        co_await runtime::run_blocking(&node->control->pool, work, runtime::WorkKind::kComputes);
+    // Only an empty declaration is refused here, and that has nothing to record.
+    if (!read && read.error().code == Code::kInvalid) co_return Result<void>{};
+    CO_TRY_ASSIGN(const auto grants, std::move(read));
     if (!grants || grants->is_known()) co_return Result<void>{};
     auto settled = co_await declare::settle_records(node, &*grants);
     co_return settled;
@@ -228,12 +233,13 @@ Task<Result<AppliedDeclaration>> apply_declaration(WholeNodeCall* node,
         TRY_ASSIGN(declare::DeclarationIndex survey,
                    declare::DeclarationIndex::of(at.view, wanted));
         at.survey = std::make_shared<const declare::DeclarationIndex>(std::move(survey));
-        TRY_ASSIGN(grants, declare::records_of(at.view, name.text, wanted));
+        TRY_ASSIGN(grants, declare::records_of(at.view, name, wanted));
         if (!grants) return declare::plan_of(at, request.source);
         grants->resume(&wanted);
         at.grants = &*grants;
         TRY_ASSIGN(declare::Plan planned, declare::plan_of(at, request.source));
         TRY(declare::check_is_same(name, *grants, planned, request.source));
+        declare::warn_of_namesakes(*grants, &planned);
         announced = grants->before();
         return planned;
     };

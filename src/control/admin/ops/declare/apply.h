@@ -9,14 +9,13 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "admin/operation.h"
+#include "admin/ops/declare/names.h"
 
 namespace hamster::declaration {
 struct Declaration;
@@ -61,20 +60,6 @@ struct AppliedDeclaration {
     }
 };
 
-// The name under which the store records what a declaration grants.
-struct DeclarationName {
-    // How sure it is that an earlier declaration of this name was the same one.
-    enum class Origin : std::uint8_t {
-        kGiven,
-        kFile,  // files in two folders may have one name
-        kPipe,  // all that came from no file have one name
-    };
-    std::string text{};  // empty: nothing is recorded, and nothing ends
-    Origin origin = Origin::kGiven;
-};
-DeclarationName name_of_declaration(const declaration::Declaration& declaration,
-                                    std::string_view source);
-
 struct ApplyRequest {
     static constexpr std::size_t kMaxBodyBytes = 32U
                                                  << 20U;  // the longest file as JSON, and secrets
@@ -91,7 +76,8 @@ struct ApplyRequest {
                  "itself.",
                  kSecret},
                 {"source", &source,
-                 "The path of its file, for messages and the audit log. Without a `name` in the "
+                 "The absolute path of its file, for messages and the audit log. Without a `name` "
+                 "in the "
                  "text, it also names the declaration."},
                 {"dry_run", &dry_run, "Only say what would change."},
                 {"force", &force, "Agree to rules by which stored data can be deleted."}};
@@ -107,10 +93,10 @@ runtime::Task<Result<AppliedDeclaration>> apply_declaration(
     DeclarationName name);
 
 // Records the grants of a declaration that was applied before the cluster kept such records. It
-// does nothing if there are records under this name.
+// does nothing if it has records, or if those of another path may be its own.
 runtime::Task<Result<void>> adopt_grants(WholeNodeCall* node,
                                          const declaration::Declaration* declaration,
-                                         std::string name);
+                                         DeclarationName name);
 
 // Returns a `kInvalid` error with one line for each fault.
 Error error_of_faults(const std::string& source, std::vector<declaration::DeclarationFault> faults);

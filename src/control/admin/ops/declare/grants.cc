@@ -9,6 +9,7 @@
 
 #include "access/public.h"
 #include "base/ascii_case.h"
+#include "declaration/file.h"
 #include "declaration/policy_grants.h"
 #include "declaration/public_folders.h"
 #include "meta/view/declared_grants.h"
@@ -258,6 +259,26 @@ std::vector<Statement> statements_of(const declaration::Declaration& declaration
     return all;
 }
 
+bool declares_nothing(const declaration::Declaration& all) {
+    return all.entities.empty() && all.buckets.empty() &&
+           declaration::declaration_text(all) == declaration::declaration_text({.name = all.name});
+}
+
+// Returns for each recorded declaration how many of its resources the statements name.
+Result<std::map<std::string, std::size_t>> resources_in_common(
+    const meta::View& view, std::vector<DeclaredGrants> records,
+    const std::vector<Statement>& statements) {
+    std::set<std::pair<std::string, std::string>> named;
+    for (const Statement& one : statements) named.emplace(one.record.kind(), one.record.name());
+    std::map<std::string, std::size_t> counts;
+    for (DeclaredGrants& record : records) {
+        TRY_ASSIGN(const bool exists, locate(view, &record));
+        if (!exists) continue;
+        counts[record.declaration()] += named.count({record.kind(), record.name()});
+    }
+    return counts;
+}
+
 // Sorts the grants. Of two that are equal, the earlier one stays.
 void normalize(DeclaredGrants* record) {
     const auto order = [](const Grant& one) { return std::tie(one.field(), one.value()); };
@@ -287,14 +308,26 @@ class GrantRecords::Reader {
   public:
     using Grant = recording::Grant;
 
-    Reader(const meta::View* view, const std::string& name) : view_(view) { out_.name_ = name; }
+    explicit Reader(const meta::View* view) : view_(view) {}
 
-    Result<GrantRecords> read(const declaration::Declaration& declaration) && {
+    Result<GrantRecords> read(const DeclarationName& name,
+                              const declaration::Declaration& declaration) && {
+        out_.name_ = name.text;
+        out_.is_empty_ = recording::declares_nothing(declaration);
         TRY_ASSIGN(auto records, meta::declared_grants(*view_));
+        std::vector<recording::Statement> statements = recording::statements_of(declaration);
+        const auto is_own = [&name](const auto& one) { return one.declaration() == name.text; };
+        if (std::ranges::none_of(records, is_own)) {
+            TRY_ASSIGN(const auto in_common,
+                       recording::resources_in_common(*view_, records, statements));
+            TRY_ASSIGN(out_.succession_, succession_of(name, in_common, out_.is_empty_));
+        }
         for (proto::DeclaredGrants& record : records) {
+            if (record.declaration() == out_.succession_.predecessor)
+                record.set_declaration(name.text);
             TRY(add_stored(std::move(record)));
         }
-        for (recording::Statement& statement : recording::statements_of(declaration)) {
+        for (recording::Statement& statement : statements) {
             TRY(add_given(std::move(statement)));
         }
         for (const proto::DeclaredGrants& record : own_) {
@@ -389,9 +422,9 @@ class GrantRecords::Reader {
     std::map<Resource, std::set<std::string_view>> replaced_;  // for each resource of the file
 };
 
-Result<GrantRecords> GrantRecords::of(const meta::View& view, const std::string& name,
+Result<GrantRecords> GrantRecords::of(const meta::View& view, const DeclarationName& name,
                                       const declaration::Declaration& declaration) {
-    return Reader(&view, name).read(declaration);
+    return Reader(&view).read(name, declaration);
 }
 
 void GrantRecords::resume(declaration::Declaration* declaration) const {
@@ -410,6 +443,14 @@ void GrantRecords::resume(declaration::Declaration* declaration) const {
 
 std::vector<proto::Command> GrantRecords::before() const {
     std::vector<proto::DeclaredGrants> changed;
+    if (!succession_.predecessor.empty()) {
+        for (const auto& [resource, record] : stored_) {
+            changed.push_back(record);
+            proto::DeclaredGrants& erased = changed.emplace_back(record);
+            erased.set_declaration(succession_.predecessor);
+            erased.clear_grants();
+        }
+    }
     for (const auto& [resource, given] : given_) {
         const auto old = stored_.find(resource);
         if (old == stored_.end()) {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/ops/declare/names.h"
 #include "declaration/declaration.h"
 #include "meta/view/view.h"
 #include "proto/commands.pb.h"
@@ -54,8 +55,8 @@ bool is_entity_kind(const std::string& word, proto::Entity::Kind* kind);
 
 class GrantRecords {
   public:
-    // `name` is that of the declaration.
-    static Result<GrantRecords> of(const meta::View& view, const std::string& name,
+    // If nothing is recorded under `name`, the records of its predecessor count as its own.
+    static Result<GrantRecords> of(const meta::View& view, const DeclarationName& name,
                                    const declaration::Declaration& declaration);
 
     // What the declaration gave, no declaration gives any more, and no field of the file replaces.
@@ -65,16 +66,19 @@ class GrantRecords {
     [[nodiscard]] const std::vector<proto::DeclaredGrants>& shared() const { return shared_; }
     // The records of the other declarations, without ended grants.
     [[nodiscard]] const std::vector<proto::DeclaredGrants>& others() const { return others_; }
-    // Whether the store has a record under this name.
+    // Whether the store has a record of it, or of its predecessor.
     [[nodiscard]] bool is_known() const { return !stored_.empty(); }
     // Whether the declaration names a resource of its records.
     [[nodiscard]] bool overlaps() const { return overlaps_; }
+    // Whether it declares nothing at all.
+    [[nodiscard]] bool is_empty() const { return is_empty_; }
+    [[nodiscard]] const Succession& succession() const { return succession_; }
 
     // Enables each key and user in `declaration` that was disabled because its line had gone.
     void resume(declaration::Declaration* declaration) const;
 
-    // The commands that record the new grants. They come before the first change, so that a grant
-    // of an interrupted run also ends with its line.
+    // The commands that take over the predecessor's records, and record the new grants. They come
+    // before the first change, so that a grant of an interrupted run also ends with its line.
     [[nodiscard]] std::vector<proto::Command> before() const;
     // The commands that make the records exact. `view` is from after the last change.
     [[nodiscard]] Result<std::vector<proto::Command>> after(const meta::View& view) const;
@@ -85,7 +89,8 @@ class GrantRecords {
     class Reader;
 
     std::string name_;
-    Records stored_;  // of this declaration, as they are in the metadata
+    Succession succession_;
+    Records stored_;  // of this declaration, as they are in the metadata after the takeover
     Records given_;
     std::vector<proto::DeclaredGrants> endings_;
     std::vector<proto::DeclaredGrants> shared_;
@@ -95,6 +100,7 @@ class GrantRecords {
     // By user: the access key ids that any declaration has disabled. An empty id is the user.
     std::multimap<std::string, std::string> resumable_;
     bool overlaps_ = false;
+    bool is_empty_ = false;
 };
 
 // Returns the record with only this one of its grants.
