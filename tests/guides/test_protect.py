@@ -19,7 +19,7 @@ def test_protect(page, server):
     server.run(f"{set_rule} '{RULE}' --bucket backups")
     times["2027-01-22T16:00Z"] = server.run(NOW).strip()
 
-    server.follow(page["-days 90"], page["-dry-run"], replace=times)
-    server.run(page["-dry-run"].filled(times | {"-dry-run": ""}), answers=["y"])
+    server.follow(page["-days 90"])
+    server.follow(page["hamster restore"], replace=times, answers=["y"])
     server.follow(page["hamster erase"], replace=times, answers=["y"])
     assert server.run("aws s3 cp s3://backups/config -") == "good\n"

@@ -12,7 +12,10 @@ def test_service(page, server):
     read = "aws --endpoint-url http://127.0.0.1:9002 s3 cp s3://photos/hello.txt -"
     assert server.run(read, wait_s=60) == "hello\n"
 
-    server.run("systemctl stop hamster hamster@b")
+    server.run("systemctl stop hamster@b")
+    server.run("systemctl disable --now hamster")  # as the console advises for a removed node
+    for state in "active", "enabled":
+        server.run(f"systemctl is-{state} hamster", fails=True)
     server.run("""
 interrupted() {
   hamster serve "$@" > by-hand.log 2>&1 &
