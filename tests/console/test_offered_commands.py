@@ -1,9 +1,9 @@
-"""The commands that screens offer for a shell are run, as a user would paste them."""
+"""The commands that screens offer for a shell are run, as a user would paste them.
+test_commands_are_run.py finds the tests that carry out those which stop at their question here."""
 
-import json
+import os
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -11,12 +11,12 @@ from pathlib import Path
 import audit_files
 import pytest
 from access_steps import MAY_DO, block, fill, tick, user_with
-from hamster_process import BINARY, CLI_LIMIT_S, ROOT, DiskNode, aws_environment, environment
+from damage_scene import place_of
+from hamster_process import BINARY, CLI_LIMIT_S, DiskNode, aws_environment, environment
 from playwright.sync_api import expect
+from screen_commands import PAGE, names_of_commands, words_of_commands
 
 from cluster import Cluster, wait_for
-
-PAGE = Path(ROOT, "src", "control", "console", "web", "src")
 
 
 @pytest.fixture
@@ -87,16 +87,6 @@ def test_a_new_node_uses_the_disks_of_its_machine(
     console.page.close()
 
 
-def table_of_commands(calls):
-    """What operator/commands.ts makes of these calls, and the names of all its commands."""
-    source = json.dumps(str(PAGE / "operator" / "commands.ts"))
-    script = f"""
-        const {{ COMMANDS, wordsOf }} = await import({source});
-        console.log(JSON.stringify([{json.dumps(calls)}.map(wordsOf), Object.keys(COMMANDS)]));"""
-    node = [shutil.which("node"), "--input-type=module", "--eval", script]
-    return json.loads(subprocess.run(node, capture_output=True, check=True).stdout)
-
-
 def test_each_command_for_a_node(cluster, paste, tmp_path):
     """Those that repair a loss find none here, and get as far as saying so or asking."""
     node = cluster.found()
@@ -120,11 +110,44 @@ def test_each_command_for_a_node(cluster, paste, tmp_path):
         (["addDisk", other], 1, "on the same device"),
         (["replaceDisk", "n1/d1", other], 1, "on the same device"),
     ]
-    commands, names = table_of_commands([call for call, _, _ in cases])
-    assert set(names) == {call[0] for call, _, _ in cases}, "each command needs a case"
+    commands = words_of_commands([call for call, _, _ in cases])
+    assert set(names_of_commands()) == {call[0] for call, _, _ in cases}, (
+        "each command needs a case"
+    )
     for words, (_, code, said) in zip(commands, cases, strict=True):
         line = shlex.join(["hamster", *words])
         assert said in paste(line, f"data-dir = {node.data_dir}\n", code), line
+
+
+def test_a_lost_version(cluster, paste, open_console, tmp_path):
+    node = cluster.found()
+    client, config = node.client(), f"data-dir = {node.data_dir}\n"
+    assert client.request("PUT", "/box")[0] == 200
+    bodies = {"copied": os.urandom(9000), "gone": os.urandom(9000)}
+    for key, body in bodies.items():
+        assert client.request("PUT", f"/box/{key}", body=body)[0] == 200
+        segment, at = place_of(node, body)
+        with segment.open("r+b") as file:
+            file.seek(at)
+            file.write(bytes([body[0] ^ 1]))
+    node.verb("scrub")
+    console = open_console(node.admin).sign_in(at="health/objects?show=lost")
+
+    def offered(key, label):
+        console.button(f"What to do about {key}").click()
+        command = console.dialog.get_by_role("group", name=label).locator("pre").inner_text()
+        console.page.keyboard.press("Escape")
+        return command
+
+    put_back, accept = offered("copied", "If you have a copy"), offered("gone", "If you have no")
+    (tmp_path / "FILE").write_bytes(bodies["copied"])
+    paste(put_back, config)
+    assert client.request("GET", "/box/copied")[2] == bodies["copied"]
+    assert accept.startswith("hamster accept-loss -bucket box -key gone -version-id null")
+    paste(f"{accept} -force", config)
+    console.page.reload()
+    expect(console.page.get_by_role("main")).to_contain_text("loss accepted")
+    console.page.close()
 
 
 def test_each_command_in_a_text(cluster, paste, tmp_path):
@@ -145,6 +168,7 @@ def test_each_command_in_a_text(cluster, paste, tmp_path):
     add = "hamster backup add usb -to /mnt/usb/hamster -password-file FILE"
     run(add, FILE="password -force", **{"/mnt/usb/hamster": folder})  # it is on the node's disk
     paste("hamster backup run usb", config)
+    assert "policy" in paste("hamster help access", config)
     asks = "there is no terminal to ask at"
     assert asks in run("hamster backup set ${name} -password-file FILE", 1, FILE="password")
     run("hamster backup set ${name} -here")
@@ -179,3 +203,14 @@ def test_the_command_that_takes_a_role(hamster, root, console, tmp_path):
     env = aws_environment(hamster, tmp_path) | of_tom
     run = subprocess.run(["/bin/sh", "-c", command], env=env, capture_output=True, check=True)
     assert b"SessionToken" in run.stdout
+
+
+def test_the_command_that_stops_a_restore(cluster, paste):
+    """A restore of so few files has ended before it can be stopped."""
+    node = cluster.found()
+    config = f"data-dir = {node.data_dir}\n"
+    paste("hamster bucket create box && hamster protect box -days 1 -force", config)
+    then = node.json("protect", "box")["window"]["earliest"]
+    assert node.client().request("PUT", "/box/junk", body=b"junk")[0] == 200
+    paste(f"hamster restore box -to {then} -force", config)
+    assert "is as it was" in paste("hamster restore box -stop", config)

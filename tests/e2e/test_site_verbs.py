@@ -111,6 +111,7 @@ def test_verify_finds_and_mends_what_the_second_site_has_deleted(sites):
     client_at(second).delete_object(Bucket="photos", Key="cat", VersionId=version)
     assert said(second, "site allow photos -tags") == "photos allows -tags -deletes\n"
     assert said(second, "site allow photos -deletes -off") == "photos allows -tags\n"
+    assert "-unlocks" in said(second, "site allow photos -unlocks")
     assert said(second, "site allow photos -off") == "photos allows nothing\n"
     assert "only the first site" in said(second, "site verify", 1)
     assert re.search("missing +cat", said(first, "site verify -mend", 1))
