@@ -19,7 +19,7 @@ def test_backups(page, lab, server):
 
     other = lab.after("disks")
     shutil.copytree(server.path("/mnt/usb/hamster"), other.path("/mnt/usb/hamster"))
-    other.run("chown -R 61001: /mnt/usb/hamster")
+    other.run("chown -R 61001:61001 /mnt/usb/hamster")
     other.write("/root/backup.password", server.read("/root/backup.password"))
     other.follow(*page.section("Restore"), answers=["y"])
     server.write("/root/other.pem", other.read("/etc/hamster/cert.pem"))

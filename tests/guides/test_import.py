@@ -33,8 +33,10 @@ mc admin policy attach old readwrite --user reports""")
 
 def test_import(page, server):
     start_minio(server)
+    assert "-accept unlisted" in server.follow(page["-dry-run"], replace=SOURCE, fails=True)
     values = SOURCE | {"SOURCE_URL": SOURCE["SOURCE_URL"] + " -accept unlisted"}
-    server.follow(page["-dry-run"], page["first.txt"], replace=values)
+    server.run(page["-dry-run"].filled(values))
+    server.follow(page["first.txt"], replace=values)
     server.run("mc rm old/archive/a.txt")
     server.follow(page["-mirror"], replace=values, answers=["y"])
     server.follow(page["iam export"])

@@ -30,7 +30,9 @@ def test_master_keys(page, server):
     server.run("systemctl restart hamster")
     server.follow(page["-lost"])
     assert "no-key" in server.run("hamster objects -lost")
-    server.run("hamster backup set usb -password-file /root/backup.password", wait_s=30)
+    give_again = "hamster backup set usb -password-file /root/backup.password"
+    server.run(give_again, answers=["y"], wait_s=30)
+    server.run("hamster backup verify usb")
     page.leave_out(*page.section("Vault"), because="test_vault runs it")
 
 
