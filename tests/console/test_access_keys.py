@@ -252,3 +252,12 @@ def test_a_provider_whose_people_could_all_take_a_role_needs_a_confirmation(hams
     console.page.get_by_role("button", name="Approve it anyway").click()
     expect(console.page.get_by_role("dialog")).to_have_count(0)
     assert root.send("GET", "api/v1/providers").ok()["providers"][0]["approved"]
+
+    console.go("access/roles/open")
+    console.button("Edit").click()
+    audience = console.dialog.get_by_label("Which people")
+    for choice in "groups", "everybody":
+        audience.select_option(choice)
+    console.look("role-of-everybody")
+    submit(console, "Save")
+    assert iam.get_role(RoleName="open")["Role"]["AssumeRolePolicyDocument"] == json.loads(trust)

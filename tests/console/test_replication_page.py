@@ -165,3 +165,20 @@ def test_an_owner_changes_rules_and_a_watcher_nothing(hamster, fresh, open_conso
         submit(owner, "Remove")
     code = refusal(here.get_bucket_replication, Bucket="shared")
     assert code == "ReplicationConfigurationNotFoundError"
+
+
+def test_a_refusal_names_its_command_without_backticks(hamster, s3, fresh, open_console):
+    for site in s3, client(fresh, "s3", ACCESS_KEY, SECRET_KEY):
+        with_versions(site, "closed")
+    pair = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
+    Console(fresh.admin).sign_in().call(
+        "v1/remotes/add", name="far", url=hamster.endpoint, **pair
+    ).ok()
+    console = open_console(fresh.admin).sign_in(at="buckets/closed/settings/replication")
+    console.provokes(409)
+    console.button("Add a rule").click()
+    console.button("Save").click()
+    expect(console.dialog.get_by_role("alert")).to_contain_text(
+        "“hamster replication accept closed”"
+    )
+    console.look("replication-rule-refused")

@@ -1,5 +1,7 @@
 """After a wrong sync, a bucket is made exactly as it was, and that is undone again."""
 
+import json
+
 import pytest
 from access_steps import allowing, refusal, submit, user_with
 from playwright.sync_api import expect
@@ -82,6 +84,18 @@ def test_the_warnings_of_a_preview_count_all_its_pages(root, s3, console):
     console.button("Restore this bucket").click()
     expect(console.dialog).to_contain_text("2 files cannot be brought back")
     expect(console.dialog).to_contain_text("will remove what an undo needs")
+    expect(console.dialog).not_to_contain_text("Nothing is lost")
+
+
+def test_nothing_to_do_is_not_said_of_a_time_that_the_log_does_not_reach(root, s3, console):
+    protected_with_file(root, s3, "unknown")
+    at = moment(root, s3, "unknown")
+    gap = {"unknown_before": "2026-01-01T00:00:00Z"}
+    console.page.route(
+        "**/api/v1/restore/preview", lambda route: route.fulfill(json=route.fetch().json() | gap)
+    )
+    console.sign_in(at=f"buckets/unknown?at={at}").button("Restore this bucket").click()
+    expect(console.dialog).to_contain_text("Nothing can be changed")
 
 
 def test_an_owner_brings_old_files_back(root, s3, console):
@@ -158,6 +172,9 @@ def test_ended_access_comes_back_only_if_that_is_chosen(root, s3, console, gives
     if gives_back:
         console.dialog.get_by_role("radio", name="Give it back").check()
         expect(console.row("Bucket policy").get_by_text("Taken back", exact=True)).to_be_visible()
+        expect(console.dialog.get_by_text("makes the bucket public again")).to_be_in_viewport(
+            ratio=1
+        )
     console.look(f"restore-{bucket}")
     submit(console, "Restore")
     expect(page.get_by_role("alert")).to_contain_text(f"bucket {bucket} is as it was")
@@ -166,3 +183,29 @@ def test_ended_access_comes_back_only_if_that_is_chosen(root, s3, console, gives
         assert "s3:GetObject" in s3.get_bucket_policy(Bucket=bucket)["Policy"]
     else:
         assert refusal(s3.get_bucket_policy, Bucket=bucket) == "NoSuchBucketPolicy"
+
+
+def test_a_file_whose_tags_would_give_ended_access_is_named_and_left_out(root, s3, console):
+    protected_with_file(root, s3, "tagged")
+    s3.delete_public_access_block(Bucket="tagged")
+    reading = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject"}
+    reading["Resource"] = "arn:aws:s3:::tagged/*"
+    reading["Condition"] = {"StringNotEquals": {"s3:ExistingObjectTag/t": "${aws:username}"}}
+    policy = {"Version": "2012-10-17", "Statement": [reading]}
+    s3.put_bucket_policy(Bucket="tagged", Policy=json.dumps(policy))
+    s3.put_object(Bucket="tagged", Key="secret", Body=b"secret", Tagging="t=olga")
+    at = moment(root, s3, "tagged")
+    forged = {"TagSet": [{"Key": "t", "Value": "thief"}]}
+    s3.put_object_tagging(Bucket="tagged", Key="secret", Tagging=forged)
+    for key in "note", "secret":
+        s3.delete_object(Bucket="tagged", Key=key)
+    page = console.sign_in(at=f"buckets/tagged?at={at}").page
+    console.button("Restore this bucket").click()
+    console.dialog.get_by_text("Files that are not restored").click()
+    left_out = console.dialog.get_by_role("row", name="secret")
+    expect(left_out).to_contain_text("Its tags could give access that has been ended")
+    console.look("restore-unsafe")
+    submit(console, "Restore")
+    expect(page.get_by_role("alert")).to_contain_text("bucket tagged is not exactly as it was")
+    console.look("restored-unsafe")
+    assert list(contents(s3, "tagged")) == ["note"]

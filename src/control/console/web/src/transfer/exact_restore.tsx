@@ -173,7 +173,9 @@ export function Settings({ settings = [] }: { settings?: readonly RestoreSetting
 /** The dialog scrolls to them, because its choices can fill it while its button is in reach. */
 function Warnings({ report }: { report: RestoreReport }) {
   const box = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => void box.current?.scrollIntoView({ block: "nearest" }), []);
+  useLayoutEffect(() => {
+    box.current?.scrollIntoView({ block: "nearest" });
+  }, []);
   return (
     <div class="stack" ref={box}>
       {report.warnings.map((warning, at) => (
