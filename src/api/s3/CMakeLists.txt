@@ -17,7 +17,7 @@ hamster_module(s3
         ops/access.cc ops/acl.cc ops/commit.cc ops/arguments.cc ops/checksums.cc ops/conditions.cc
         ops/copy_source.cc ops/encryption.cc ops/expiry_headers.cc ops/lock_headers.cc ops/object_headers.cc
         ops/owner.cc ops/put_acl.cc ops/quotas.cc ops/range.cc ops/stored.cc ops/tags.cc ops/version_ids.cc
-        ops/sharing_errors.cc
+        ops/sharing_errors.cc ops/store_identity.cc
         ops/foreign/open_access.cc ops/foreign/replica_health.cc
         ops/foreign/fencing_tokens.cc ops/foreign/foreign_version_writer.cc ops/foreign/validation.cc ops/foreign/replicas.cc
         ops/foreign/publishing_tags.cc ops/foreign/site_replicas.cc

@@ -9,6 +9,7 @@
 #include "access/public.h"
 #include "importer/differences.h"
 #include "importer/foreign_policy.h"
+#include "importer/local_expiry.h"
 #include "importer/source_settings.h"
 #include "meta/schema/level.h"
 #include "meta/schema/object_lock.h"
@@ -65,6 +66,8 @@ class BucketSettingsPlanner {
                                          : s3::is_valid_new_bucket_name(source_->name))) {
             return give_up("S3 does not allow this name for a new bucket");
         }
+        TRY(check_local_expiry());
+        if (!plan.is_possible) return {};
         if (!here_.lifecycle_rests()) {
             proto::RestLifecycle& rest = *commands.emplace_back().mutable_rest_lifecycle();
             rest.set_bucket_id(here_.bucket_id());
@@ -106,13 +109,16 @@ class BucketSettingsPlanner {
         return is_public_policy(setting.policy().document()) ? ", and it is PUBLIC" : "";
     }
 
+    // Whether an import from this source has put the setting, and nobody has changed it since.
+    [[nodiscard]] bool is_from_source(const Setting& own) const {
+        const auto kind = static_cast<std::uint32_t>(own.setting_case());
+        return here_.imported_from() == source_->mark && (here_.imported_kinds() >> kind & 1U) != 0;
+    }
+
     // Whether `-mirror` makes the setting here follow the source. The default encryption never
     // follows, because that could leave new objects with less protection.
     [[nodiscard]] bool can_follow(const Setting& own) const {
-        const auto kind = static_cast<std::uint32_t>(own.setting_case());
-        if (here_.imported_from() != source_->mark || (here_.imported_kinds() >> kind & 1U) == 0)
-            return false;
-        return !own.has_encryption() &&
+        return is_from_source(own) && !own.has_encryption() &&
                !source_->unread.contains(own.has_tags() ? "tagging" : name_of(own));
     }
     [[nodiscard]] bool follows(const Setting& own) const {
@@ -129,6 +135,60 @@ class BucketSettingsPlanner {
         plan.is_possible = false;
         say(proto::Finding::LEFT_OUT, std::move(why));
         return {};
+    }
+
+    [[nodiscard]] const Setting& at_source(Setting::SettingCase kind) const {
+        const auto found = std::ranges::find(source_->settings, kind, &Setting::setting_case);
+        return found == source_->settings.end() ? Setting::default_instance() : *found;
+    }
+
+    // Leaves the bucket out if its own settings may expire versions that the source keeps.
+    Result<void> check_local_expiry() {
+        // A copy holds only versions that were made here, under these settings.
+        if (source_->is_copy) return {};
+        proto::Lifecycle theirs = at_source(Setting::kLifecycle).lifecycle();
+        const proto::Protection& their_window = at_source(Setting::kProtection).protection();
+        if (source_->window_expires && their_window.days() > 0)
+            meta::add_expiry_rule(their_window, &theirs);
+        const auto is_earlier = [&theirs](const proto::Lifecycle::Rule& rule) {
+            return expires_earlier(rule, theirs);
+        };
+        TRY_ASSIGN(const auto own, present(Setting::kLifecycle));
+        // Rules that came from the source stay paused until `-mirror` has brought them up to date.
+        if (own && !is_from_source(*own)) {
+            const auto& rules = own->lifecycle().rules();
+            if (const auto rule = std::ranges::find_if(rules, is_earlier); rule != rules.end()) {
+                report_local_expiry(
+                    fmt::format("lifecycle: the rule `{}`", fit_for_report(rule->id())),
+                    "Remove the rule");
+            }
+        }
+        // A source without versioning brings no older versions.
+        if (window_.days() == 0 || source_->versioning == proto::VERSIONING_NEVER) return {};
+        proto::Protection window = window_;
+        window.set_days(std::max(window_.days(), allowed_days(their_window.days())));
+        proto::Lifecycle of_window;
+        meta::add_expiry_rule(window, &of_window);
+        if (is_earlier(of_window.rules(0))) {
+            report_local_expiry("protection: the undo window",
+                                fmt::format("Run `hamster protect {} -older keep`", source_->name));
+        }
+        return {};
+    }
+
+    void report_local_expiry(std::string_view setting, std::string_view remedy) {
+        const std::string fact = fmt::format(
+            "{} here can delete imported versions that the source keeps, at once if they are old",
+            setting);
+        if (source_->accepts_local_expiry) {
+            say(proto::Finding::NOTE, fact);
+        } else {
+            plan.is_possible = false;
+            say(proto::Finding::LEFT_OUT,
+                fmt::format("{}. So nothing is copied into this bucket. {}, or use -accept {}",
+                            fact, remedy, difference::kExpiresHere));
+        }
+        plan.findings.back().set_difference(std::string(difference::kExpiresHere));
     }
 
     void versioning() {
@@ -281,10 +341,15 @@ class BucketSettingsPlanner {
         }
     }
 
-    // The window here only grows. The source chooses the days, so they are held to the limit for
-    // keys even if a shell has begun the import.
+    // The source chooses the days, so they are held to the limit for keys even if a shell has begun
+    // the import.
+    [[nodiscard]] std::uint32_t allowed_days(std::uint32_t wanted_days) const {
+        return std::min(wanted_days, meta::max_protection_days(cluster_));
+    }
+
+    // The window here only grows.
     void protect(std::uint32_t wanted_days) {
-        const std::uint32_t days = std::min(wanted_days, meta::max_protection_days(cluster_));
+        const std::uint32_t days = allowed_days(wanted_days);
         if (days > window_.days()) {
             if (window_.days() == 0) window_.set_keeps_older(true);
             window_.set_days(days);
@@ -457,6 +522,7 @@ runtime::Task<s3client::Outcome<SourceBucket>> read_source_bucket(const transfer
         if (answer) {
             if (setting == "policy")
                 distrust_public_policy(answer->head, answer->body, &bucket, &documents);
+            if (answer->head.find("x-hamster-protection-expires")) bucket.window_expires = true;
             keep_source_document(setting, answer->head, std::move(answer->body), &documents);
             continue;
         }

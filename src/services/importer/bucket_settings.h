@@ -31,6 +31,8 @@ struct SourceBucket {
     // Settings that an import from this source has put, and that nobody has changed since, are
     // replaced or removed as at the source.
     bool mirrors = false;
+    bool window_expires = false;        // versions that have left its undo window expire there
+    bool accepts_local_expiry = false;  // difference::kExpiresHere
 };
 // Only reads. A setting that the source lacks or refuses to show is no failure. But it fails if it
 // cannot tell whether the bucket has versioning or Object Lock.

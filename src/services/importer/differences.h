@@ -17,6 +17,9 @@ inline constexpr std::string_view kEncryption = "encryption";
 inline constexpr std::string_view kEtags = "etags";
 // An imported lifecycle rule has hidden an object that the source still serves.
 inline constexpr std::string_view kExpired = "expired";
+// A lifecycle rule or the undo window of the bucket here expires what the source keeps. Until this
+// is accepted, the bucket is left out.
+inline constexpr std::string_view kExpiresHere = "expires-here";
 inline constexpr std::string_view kLocks = "locks";
 inline constexpr std::string_view kMetadata = "metadata";
 inline constexpr std::string_view kPolicy = "policy";
@@ -28,8 +31,8 @@ inline constexpr std::string_view kWeb = "web";
 // A client has written or hidden the current object here.
 inline constexpr std::string_view kWrittenHere = "written-here";
 
-inline constexpr std::array kAll = {kAcls,    kDeleted,  kEncryption, kEtags,
-                                    kExpired, kLocks,    kMetadata,   kPolicy,
-                                    kTags,    kUnlisted, kWeb,        kWrittenHere};
+inline constexpr std::array kAll = {kAcls,        kDeleted, kEncryption, kEtags,  kExpired,
+                                    kExpiresHere, kLocks,   kMetadata,   kPolicy, kTags,
+                                    kUnlisted,    kWeb,     kWrittenHere};
 
 }  // namespace hamster::importer::difference

@@ -5,6 +5,7 @@
 
 #include "base/encoding.h"
 #include "importer/bucket_settings.h"
+#include "importer/differences.h"
 #include "importer/listed.h"
 #include "importer/provenance.h"
 #include "meta/schema/level.h"
@@ -59,6 +60,7 @@ void ImportRun::add_choices(SourceBucket* bucket) {
     bucket->is_copy = reads_copy_of(bucket->name);
     bucket->mark = mark_of_source(row_.url());
     bucket->mirrors = row_.mirrors();
+    bucket->accepts_local_expiry = accepts(difference::kExpiresHere);
 }
 
 bool ImportRun::is_over() {

@@ -8,6 +8,7 @@
 #include "s3/ops/access.h"
 #include "s3/ops/bucket/bucket_setting.h"
 #include "s3/ops/commit.h"
+#include "s3/ops/store_identity.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -32,6 +33,9 @@ runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
     if (versioning == proto::VERSIONING_SUSPENDED) xml.element("Status", "Suspended");
     xml.close();
     Reply reply = xml_reply(std::move(xml).take());
+    const auto identity = store_identity(access.view);
+    if (!identity) co_return std::unexpected(from_error(identity.error()));
+    reply.header(kStoreIdentityHeader, *identity);
     // For an import: S3 has no request for these two settings.
     const auto mode = meta::compression_of(access.view, access.bucket);
     if (!mode) co_return std::unexpected(from_error(mode.error()));
@@ -40,8 +44,10 @@ runtime::Task<S3Result<Reply>> get_bucket_versioning(Context* context,
     if (!access.bucket.is_protected()) co_return reply;
     const auto window = meta::undo_window_of(access.view, access.id);
     if (!window) co_return std::unexpected(from_error(window.error()));
-    if (const std::optional<proto::UndoWindow>& row = *window)
+    if (const std::optional<proto::UndoWindow>& row = *window) {
         reply.header("x-hamster-protection-days", std::to_string(row->in_force().days()));
+        if (!row->in_force().keeps_older()) reply.header("x-hamster-protection-expires", "true");
+    }
     co_return reply;
 }
 

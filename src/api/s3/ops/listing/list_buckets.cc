@@ -8,6 +8,7 @@
 #include "s3/minio/usable_buckets.h"
 #include "s3/ops/arguments.h"
 #include "s3/ops/listing/listing.h"
+#include "s3/ops/store_identity.h"
 #include "s3/wire/xml.h"
 
 namespace hamster::s3::ops {
@@ -116,7 +117,11 @@ runtime::Task<S3Result<Reply>> list_buckets(Context* context, const VerifiedRequ
     if (!times) co_return std::unexpected(from_error(times.error()));
     for (proto::Bucket& one : buckets) one.set_created_ms(times->dates.date_of(one.created_ms()));
     CO_TRY_ASSIGN(const Owner owner, owner_named(*view, request->identity().owner().view()));
-    co_return xml_reply(render_buckets(listing, owner, buckets, region, next));
+    const auto identity = store_identity(*view);
+    if (!identity) co_return std::unexpected(from_error(identity.error()));
+    Reply reply = xml_reply(render_buckets(listing, owner, buckets, region, next));
+    reply.header(kStoreIdentityHeader, *identity);
+    co_return reply;
 }
 
 }  // namespace hamster::s3::ops

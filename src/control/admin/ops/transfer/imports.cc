@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <limits>
-#include <ranges>
 #include <set>
 #include <utility>
 
@@ -26,6 +25,7 @@
 #include "meta/view/imports.h"
 #include "meta/view/links.h"
 #include "placement/profile.h"
+#include "s3/ops/store_identity.h"
 #include "s3client/listings.h"
 #include "transfer/context.h"
 #include "transfer/remotes.h"
@@ -294,6 +294,28 @@ Error refusal_of_source(const std::string& what, const s3client::Failure& failur
             fmt::format("{}: {}{} Nothing was begun", what, failure.sentence(), advice)};
 }
 
+// An import from this cluster itself would find nothing to copy, and call that complete.
+Task<Result<void>> check_source_is_elsewhere(TransferCall* node, s3client::Client* source,
+                                             proto::Import job) {
+    s3client::Call call;
+    // A key pair for named buckets may not be allowed to list all buckets.
+    if (!job.buckets().empty()) {
+        call.bucket = job.buckets(0);
+        call.query.push_back({.name = "versioning", .value = {}, .has_value = false});
+    }
+    const auto answer = co_await source->ask(std::move(call));
+    if (!answer && answer.error().is_transient())
+        co_return std::unexpected(refusal_of_source("cannot ask " + job.url(), answer.error()));
+    // The import needs the same request, and reports why it is refused.
+    if (!answer) co_return Result<void>();
+    CO_TRY_ASSIGN(const std::string own, s3::ops::store_identity(node->metadata->here()));
+    if (answer->head.find(s3::ops::kStoreIdentityHeader) != own) co_return Result<void>();
+    co_return fail(Code::kInvalid,
+                   fmt::format("{} is this cluster itself. Give the address of the store that you "
+                               "import from. Nothing was begun",
+                               job.url()));
+}
+
 Task<Result<void>> try_source_of_import(TransferCall* node, proto::Remote source,
                                         proto::Import job) {
     transfer::Context context = *node->transfers;
@@ -316,7 +338,7 @@ Task<Result<void>> try_source_of_import(TransferCall* node, proto::Remote source
         co_return std::unexpected(refusal_of_source(
             fmt::format("cannot list bucket {} of {}", bucket, source.url()), page.error()));
     }
-    co_return Result<void>();
+    co_return co_await check_source_is_elsewhere(node, client.get(), std::move(job));
 }
 
 // The import that runs gets the keys of `given`, if they are others and work.
@@ -348,29 +370,6 @@ Task<Result<void>> renew_keys_of_import(TransferCall* node, proto::Import job, p
     if (answer.status() == proto::Answer::OK || answer.status() == proto::Answer::IMPORT_CHANGED)
         co_return Result<void>();
     co_return fail(Code::kConflict, answer.detail());
-}
-
-// A heuristic, because an S3 store does not identify itself.
-Task<bool> source_looks_like_this_cluster(TransferCall* node, proto::Remote source) {
-    const auto earlier = meta::imports(node->metadata->here(), meta::kKeptImports);
-    if (!earlier) co_return false;
-    for (const proto::Import& one : *earlier) {
-        if (one.url() == source.url() && one.progress().counts().copied() > 0) co_return false;
-    }
-    transfer::Context context = *node->transfers;
-    context.options.answer_within_ms =
-        std::min(context.options.answer_within_ms, kSourceAnswersWithinMs);
-    const auto client = transfer::client_for(context, source);
-    if (!client) co_return false;
-    const auto listed = co_await s3client::list_buckets(client->get());
-    if (!listed || listed->store_kind != "Hamster" || listed->names.empty()) co_return false;
-    const meta::View view = node->metadata->here();
-    for (const auto& [name, created] : listed->created | std::views::take(kSourceBucketsTried)) {
-        const auto here = view.bucket(name).value_or(std::nullopt);
-        if (!here || created != base::iso8601(view.shown_date(here->created_ms()) / 1000 * 1000))
-            co_return false;
-    }
-    co_return true;
 }
 
 std::optional<ImportRoom> room_for_import(const ClusterStatus& status, const ImportCounts& counts) {
@@ -513,14 +512,7 @@ Task<Result<ImportJob>> begin_import(TransferCall* node, BeginImportRequest requ
     const transfer::Context* const context = node->transfers;
     transfer::seal_remote_secret(*context, secret, &source);
     CO_TRY(co_await try_source_of_import(node, source, job));
-    std::vector<proto::Finding> findings = findings_of_iam(request.iam);
-    const bool is_itself = co_await source_looks_like_this_cluster(node, source);
-    if (is_itself) {
-        findings.emplace_back().set_kind(proto::Finding::NOTE);
-        findings.back().set_text(
-            "the source seems to be THIS CLUSTER: its buckets were made in the same second as "
-            "those here. Then nothing is copied. Check the URL");
-    }
+    const std::vector<proto::Finding> findings = findings_of_iam(request.iam);
     std::function<proto::Command()> make = [&] {
         proto::Command command;
         proto::BeginImport& begin = *command.mutable_begin_import();
