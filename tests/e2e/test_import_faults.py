@@ -123,11 +123,16 @@ def test_a_setting_that_the_source_has_removed_is_named(old, fresh):
     assert re.search("site: policy: .* it is PUBLIC", told) and "site: tags: " in told
 
 
-def test_an_import_from_the_cluster_itself_is_warned_of(old, fresh):
-    for s3, bucket in (old.s3, "theirs"), (s3_of(fresh), "ours"):
-        s3.create_bucket(Bucket=bucket)
-    assert "THIS CLUSTER" in importing(fresh, "-from", fresh.endpoint).stdout
-    assert "THIS CLUSTER" not in importing(fresh, *old.source).stdout
+def test_an_import_from_the_cluster_itself_is_refused(old, fresh):
+    def is_refused(*words):
+        told = importing(fresh, "-from", fresh.endpoint, *words, codes=[1]).stderr
+        return "is this cluster itself" in told
+
+    assert is_refused()
+    for s3 in old.s3, s3_of(fresh):
+        s3.create_bucket(Bucket="namesake")
+    assert is_refused() and is_refused("-dry-run") and is_refused("-bucket", "namesake")
+    assert job_of(fresh, *old.source)["number"] == 1
 
 
 def export_with_a_weak_key(padding=0, more_users=0):

@@ -3477,6 +3477,7 @@ export const t = {
       encryption: "Another key encrypts here.",
       etags: "Bytes that do not fit their ETag are taken as they are.",
       expired: "Lifecycle rules have expired objects here that the source still serves.",
+      "expires-here": "Settings of the bucket here can delete versions that the source keeps.",
       locks: "A lock or the default retention is not the same here.",
       metadata: "Some headers or metadata are not the same here.",
       policy: "The policy here allows more or less.",
