@@ -326,5 +326,5 @@ def test_moving_the_data(machine, tool):
     column = 1 if tool == "mc" else 2
     for what, is_copied in json.loads(found).items():
         [row] = [row for row in rows("Copy with mc or rclone") if what in row[0]]
-        assert row[column] == ("copied" if is_copied else "**lost**"), (what, found)
+        assert row[column] == ("copied" if is_copied else "lost"), (what, found)
     assert machine.attempt("mc ilm rule ls store/archive")[0] != 0

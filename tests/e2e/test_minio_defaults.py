@@ -134,7 +134,7 @@ def test_minio_does_the_same_and_its_import_names_what_is_off(tmp_path):
 
         def named():
             keys = old.access_key, old.secret_key
-            run = importing(new, "-from", old.url, "-dry-run", keys=keys)
+            run = importing(new, "-from", old.url, "-accept", "unlisted", "-dry-run", keys=keys)
             return re.findall(r"settings\s+set\s+(\S+)", run.stdout)
 
         assert named() == ["cors-origins", "drop-first-slash", "allow-public-policies"]
