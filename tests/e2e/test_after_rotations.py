@@ -118,6 +118,37 @@ def test_nodes_return_and_join_after_a_recovery_from_before_rotate_ca(tmp_path: 
             all_there(node, stored)
 
 
+@pytest.mark.full
+def test_a_backup_from_during_rotate_ca_brings_back_no_replaced_ca(tmp_path: Path) -> None:
+    with Cluster(tmp_path / "nodes", size=3) as cluster:
+        nodes = cluster.nodes
+        down = cluster.followers()[0]
+        first = next(node for node in nodes if node is not down)
+        other_ca = Path(first.data_dir, "ca.other.crt")
+        stop_all(down)
+        first.json("rotate-ca", "-no-wait")
+        wait_for("the next CA", other_ca.exists)
+        first.json("backup-metadata", tmp_path / "backup")
+        oldest, replaced = ca_of(first), other_ca.read_bytes()
+        down.start()
+        for _ in range(2):  # the first may only wait for the rotation that is under way
+            first.json("rotate-ca")
+        newest = ca_of(first)
+        assert newest != replaced
+        stop_all(*nodes)
+        for node in nodes:
+            lose_metadata(node)
+        recovered(first, "-from", tmp_path / "backup")
+        start_all(*nodes)
+        wait_for("the next CA", other_ca.exists)
+        assert other_ca.read_bytes() != replaced
+        cluster.wait_voters(3)
+        end_recovery(*nodes)
+        for node in nodes:
+            wait_rotated(node, newest)
+            assert ca_of(node) not in (oldest, replaced)
+
+
 @pytest.mark.parametrize("from_backup", [False, True])
 def test_a_server_starts_with_keys_from_before_its_master_key(
     tmp_path: Path, from_backup: bool

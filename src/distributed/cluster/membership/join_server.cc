@@ -150,9 +150,10 @@ Result<void> check_level_for_joiner(const meta::View& view, const proto::Node& j
 Result<crypto::Issuer> JoinServer::issuer_in(const meta::View& view) const {
     TRY_ASSIGN(const auto trust, view.trust());
     TRY_ASSIGN(const auto rotation, view.rotation());
-    if (!trust || !is_ca_outdated(cas_of(links_->credentials()), *trust, rotation))
-        return open_issuer(view, *secrets_);
-    if (!rotation || rotation->sealed_ca_key().empty()) {
+    const TrustedCas has = cas_of(links_->credentials());
+    if (!trust || !is_ca_outdated(has, *trust, rotation)) return open_issuer(view, *secrets_);
+    if (!rotation || rotation->sealed_ca_key().empty() ||
+        is_next_ca_outdated(has, *trust, rotation)) {
         return fail(Code::kUnavailable,
                     "the CA of the recovered metadata has yet to be replaced: try again");
     }

@@ -36,6 +36,14 @@ bool is_ca_outdated(const TrustedCas& has, const proto::Trust& trust,
     return ca_created_ms(has.own) >= ca_created_ms(named);
 }
 
+bool is_next_ca_outdated(const TrustedCas& has, const proto::Trust& trust,
+                         const std::optional<proto::Rotation>& rotation) {
+    if (!rotation || !rotates_ca(rotation) || rotation->is_in_use()) return false;
+    const std::string& next = rotation->ca_certificate();
+    return is_ca_outdated(has, trust, rotation) && has.own != next &&
+           ca_created_ms(has.own) >= ca_created_ms(next);
+}
+
 TrustedCas wanted_cas(const TrustedCas& has, const proto::Trust& trust,
                       const std::optional<proto::Rotation>& rotation) {
     const std::string& named = trust.ca_certificate();
@@ -44,7 +52,8 @@ TrustedCas wanted_cas(const TrustedCas& has, const proto::Trust& trust,
     const std::string& second = rotation->ca_certificate();
     if (!rotation->is_in_use()) {
         if (!is_outdated) return {named, second};
-        return has.own == second ? has : TrustedCas{has.own, second};
+        if (has.own == second || is_next_ca_outdated(has, trust, rotation)) return has;
+        return {has.own, second};
     }
     // The members that have not switched yet have the CA that this node had. After a recovery, that
     // is not the one that the rotation names as its predecessor.

@@ -26,6 +26,11 @@ TrustedCas cas_of(const Credentials& credentials);
 bool is_ca_outdated(const TrustedCas& has, const proto::Trust& trust,
                     const std::optional<proto::Rotation>& rotation);
 
+// Whether the node has also replaced the CA that `rotation` prepares, as after a recovery from a
+// backup that was made during a rotation. Such a rotation runs to its end, and changes no node.
+bool is_next_ca_outdated(const TrustedCas& has, const proto::Trust& trust,
+                         const std::optional<proto::Rotation>& rotation);
+
 // The CAs that the node is to have. If the metadata's CA is outdated, the node keeps its
 // certificate, which the other members still accept, until a rotation has brought another CA.
 TrustedCas wanted_cas(const TrustedCas& has, const proto::Trust& trust,

@@ -49,6 +49,14 @@ TEST_F(CaPolicy, TheCaOfRecoveredMetadataIsNotTrustedAgain) {
     EXPECT_EQ(wanted_cas({c_, b_}, naming(c_), with(a_, true)), (TrustedCas{c_, b_}));
 }
 
+TEST_F(CaPolicy, TheCaOfARecoveredRotationIsNotTrustedAgain) {
+    const TrustedCas has{c_, ""};
+    EXPECT_TRUE(is_next_ca_outdated(has, naming(a_), with(b_, false)));
+    EXPECT_FALSE(is_next_ca_outdated(has, naming(a_), with(c_, false)));
+    EXPECT_EQ(wanted_cas(has, naming(a_), with(b_, false)), has);
+    EXPECT_EQ(wanted_cas(has, naming(b_), with(a_, true)), has);
+}
+
 TEST_F(CaPolicy, TheCaOfArchivedFilesGivesWay) {
     EXPECT_EQ(wanted_cas({a_, ""}, naming(b_), std::nullopt), (TrustedCas{b_, ""}));
 }

@@ -116,7 +116,8 @@ bool LocalRotation::names_outdated_ca(const Wanted& wanted) const {
 
 bool LocalRotation::waits_for_recovery(const Wanted& wanted) const {
     return expects_unknown_nodes_ && wanted.rotation && wanted.rotation->what() == Rotation::CA &&
-           !wanted.rotation->is_in_use() && names_outdated_ca(wanted);
+           !wanted.rotation->is_in_use() && wanted.trust && names_outdated_ca(wanted) &&
+           !is_next_ca_outdated(cas_of(links_->credentials()), *wanted.trust, wanted.rotation);
 }
 
 bool LocalRotation::is_settled() const {
