@@ -226,7 +226,7 @@ def test_what_was_imported_from_minio_is_not_sent_back(tmp_path):
             there.delete_object(Bucket="data", Key=key)
         there.put_object(Bucket="data", Key="a", Body=b"2", ServerSideEncryption="AES256")
         put_in_parts(there, "data", "large", [5 << 20, 3])
-        site.run(f"import -from {store.url}", pair=pair, of="SOURCE")
+        site.run(f"import -from {store.url} -accept unlisted", pair=pair, of="SOURCE")
 
         site.put("b", b"new")
         site.s3.delete_object(Bucket="data", Key="large")
@@ -245,7 +245,7 @@ def test_what_was_imported_from_minio_is_not_sent_back(tmp_path):
         site.catch_up()
         site.s3.delete_object(Bucket="data", Key="doc", VersionId=old)
         before = site.listing()
-        said = site.run(f"import -from {store.url}", pair=pair, of="SOURCE", code=4)
+        said = site.run(f"import -from {store.url} -accept unlisted", pair=pair, of="SOURCE", code=4)
         assert "has been replicated to the source" in said and site.listing() == before
 
 
@@ -260,7 +260,7 @@ def test_a_rule_back_to_minio_hinders_no_import_before_it_has_made_a_copy(tmp_pa
         for _ in range(3):
             there.put_object(Bucket="data", Key="a", Body=b"1")
             there.delete_object(Bucket="data", Key="a")
-            site.run(f"import -from {store.url}", pair=pair, of="SOURCE")
+            site.run(f"import -from {store.url} -accept unlisted", pair=pair, of="SOURCE")
             site.run("replication add data far -markers")
             site.catch_up()
         assert history(there, "data") == history(site.s3, "data")

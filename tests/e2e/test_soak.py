@@ -18,6 +18,7 @@ from pathlib import Path
 
 import pytest
 from faulty_disk import MIB, cut_power, needs_faulty_disks
+from master_keys import key_file
 from soak_load import PATIENCE_S, Load
 from soak_sites import BACKUP, PROOFS, SIGNING_SECRET, Machine, Sites, ask, do
 
@@ -253,6 +254,7 @@ class Soak:
 
     def the_backup_has_every_write(self) -> None:
         with contextlib.closing(Node(self.sites.home, "restored")) as new:
+            new.flags = ["-master-key-file", key_file(self.sites.home, "restored.key")]
             run = self.sites.place.restore(new.init().start())
             assert run.returncode == 0, run
             self.load.check_through(new)
