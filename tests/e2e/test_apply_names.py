@@ -73,6 +73,14 @@ def test_a_file_that_has_moved_keeps_its_records(node, apply, tmp_path):
     assert working(node, "one two three four") == "four"
 
 
+def test_a_file_that_gets_a_name_keeps_its_records(node, apply):
+    apply("a", "stays goes")
+    assert "once without the name" in apply("a", "stays", 1, name="shop")
+    apply("a", "stays goes", name="shop")
+    apply("a", "stays", name="shop")
+    assert working(node, "stays goes") == "stays"
+
+
 def test_an_empty_file_does_not_choose_among_namesakes(node, apply, tmp_path):
     apply("a", "left")
     apply("b", "right")

@@ -140,6 +140,14 @@ Result<void> check_is_same(const DeclarationName& name, const GrantRecords& gran
     using Origin = DeclarationName::Origin;
     const std::string& predecessor = grants.succession().predecessor;
     const bool has_other_path = !predecessor.empty() && is_path_name(name.text);
+    if (!plan.ended.empty() && !predecessor.empty() &&
+        short_name_of(predecessor) != short_name_of(name.text)) {
+        const std::string text = fmt::format(
+            "it has a new `name`, and lacks what {} has granted without one: {}. To end that, "
+            "apply it once without the name. If that was another declaration, name that one first",
+            predecessor, fmt::join(plan.ended | std::views::take(kMostShown), ", "));
+        return std::unexpected(error_of_faults(source, {{0, text}}));
+    }
     const bool is_same = name.origin == Origin::kGiven ||
                          (name.origin == Origin::kFile && (grants.overlaps() || grants.is_empty()));
     if (plan.ended.empty() || (is_same && !has_other_path)) return {};

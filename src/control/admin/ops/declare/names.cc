@@ -40,6 +40,7 @@ Result<Succession> succession_of(const DeclarationName& name,
     const std::string short_name = short_name_of(name.text);
     std::vector<std::string> namesakes;
     for (const auto& [other, count] : in_common) {
+        if (other == name.path && count > 0) return Succession{.predecessor = other};
         if (!is_path_name(other) || short_name_of(other) != short_name) continue;
         if (other == name.path) return Succession{.predecessor = other};
         namesakes.push_back(other);
