@@ -5,7 +5,7 @@
 namespace hamster::cluster {
 namespace {
 
-class CaPolicy : public testing::Test {
+class CaPolicy : public ::testing::Test {
   protected:
     static constexpr std::uint64_t kNowMs = 1'800'000'000'000;
 
