@@ -245,7 +245,9 @@ def test_what_was_imported_from_minio_is_not_sent_back(tmp_path):
         site.catch_up()
         site.s3.delete_object(Bucket="data", Key="doc", VersionId=old)
         before = site.listing()
-        said = site.run(f"import -from {store.url} -accept unlisted", pair=pair, of="SOURCE", code=4)
+        said = site.run(
+            f"import -from {store.url} -accept unlisted", pair=pair, of="SOURCE", code=4
+        )
         assert "has been replicated to the source" in said and site.listing() == before
 
 
