@@ -9,7 +9,7 @@ CORPUS = build/release/hamster-sim --corpus tests/simulation/corpus --jobs $(JOB
 # Export no default: variables are inputs of the tests, so `make test` and `scripts/test` would not
 # share their results. make itself passes on the variables of its command line.
 
-.PHONY: help tools setup build run check test test-full test-unit test-sim test-e2e test-console test-compat test-guides test-asan test-tsan test-arm64
+.PHONY: help tools setup build run check test test-gate test-full test-unit test-sim test-e2e test-console test-compat test-guides test-asan test-tsan test-arm64
 .PHONY: bench bench-all bench-size lint lint-quick format reference pictures fuzz sim hunt seeds cost dist release install uninstall clean
 
 help: ## this list
@@ -32,7 +32,10 @@ run: build ## install, build, make a store in ./data and serve it on 127.0.0.1:9
 check: tools ## format, rules, and the tests of the modules that changed: a few minutes
 	@scripts/check
 
-test: tools ## install, build and run the tests that every change must pass. Repeats only what has changed, unless ANEW=1
+test: tools ## install, build and run the quick tests. Repeats only what has changed, unless ANEW=1
+	@$(TEST) quick
+
+test-gate: tools ## also the other tests that every change must pass: real processes, recorded seeds, costs
 	@$(TEST) gate
 
 test-full: tools ## also the slow ones: sanitizers, more seeds, fuzzing, older releases

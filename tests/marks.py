@@ -1,4 +1,4 @@
-"""Helps to share out the cases of a test between `make test` and `make test-full`."""
+"""Helps to share out the cases of a test between `make test-gate` and `make test-full`."""
 
 import pytest
 

@@ -2,7 +2,8 @@
 
 The steps of one lane begin in their order, the lanes run side by side. The first step that fails
 ends all others, unless the run is to keep going. What a step prints goes to a file, which is shown
-if the step fails.
+if the step fails. A step that runs alone begins when all steps before it have ended, in every lane,
+and the steps after it wait for its end.
 
 A step that has passed with the same inputs is counted and not run. Steps without declared inputs,
 such as builds, always run: they find out by themselves what is left to do.
@@ -47,6 +48,7 @@ class Step:
     inputs: Inputs | None = None
     minutes: float = 0.2  # of CPU time, roughly; only for the line that says how far the run is
     has_one_thread: bool = False
+    runs_alone: bool = False
 
     @property
     def file_name(self) -> str:
@@ -202,9 +204,15 @@ class Runner:
                 lacking.add(step.name)
 
     def begin_what_is_ready(self) -> None:
+        if any(run.step.runs_alone for run in self.running):
+            return
         passed = {run.step.name for run in self.ended}
         blocked: set[Lane] = set()  # by an earlier step that must wait
         for step in list(self.waiting):
+            if step.runs_alone:
+                if not self.running and step is self.waiting[0]:
+                    self.begin(self.waiting.pop(0))
+                return
             taken = sum(run.step.cores for run in self.running if run.step.lane == step.lane)
             fits = step.lane not in blocked and taken + step.cores <= step.lane.cores
             if fits and passed.issuperset(step.needs):
@@ -265,14 +273,13 @@ class Runner:
     def print_verdict(self) -> None:
         for what in ["simulated runs", "tests"]:
             if runs := [run for run in self.ended if run.step.counts == what]:
-                passed = sum(run.count() for run in runs)
-                skipped = sum(run.count("skipped") for run in runs)
-                print(
-                    f"{passed} {what} passed, 0 failed"
-                    + (f", {skipped} skipped" if skipped else "")
-                )
+                print(f"{sum(run.count() for run in runs)} {what} passed, 0 failed")
         for run in self.ended:
             if run.record and (unsteady := run.record.unsteady()):
                 print(f"UNSTEADY: {run.step.name}: {unsteady}")
         earlier = sum(run.is_earlier for run in self.ended)
-        print(f"PASSED: all {len(self.ended)} steps, {earlier} of them in earlier runs")
+        skipped = sum(run.count("skipped") for run in self.ended if run.step.counts)
+        print(
+            f"PASSED: all {len(self.ended)} steps, {earlier} of them in earlier runs; "
+            f"tests skipped because this machine cannot run them: {skipped}"
+        )

@@ -167,9 +167,13 @@ UNIT = [
 SLOW_UNIT = [unit_tests(module, "release", RELEASE, UNIT_BINARIES) for module in FEWER_CASES]
 BUILD_SIMULATOR = build(SIMULATOR, RELEASE, "release", "hamster-sim")
 RECORDED_SEEDS = [recorded_seeds(simulator) for simulator in SEEDS]
+# A hunt records a failing seed with the goal `?`. Finding such a line needs no replay.
+UNRESOLVED_SEEDS = Step(
+    "no unresolved seed of a hunt", RELEASE, f"! grep -E '^[0-9/]+ +[?]' {CORPUS}/*.txt", minutes=0
+)
 SIM = [
+    UNRESOLVED_SEEDS,
     BUILD_SIMULATOR,
-    *RECORDED_SEEDS,
     *(simulation(f"seeds: {name}", f"--{name} --seeds {n}") for name, (n, _, _) in SEEDS.items()),
 ]
 COST = [
@@ -181,12 +185,15 @@ COST = [
         "tests",
         Inputs(files=("cmake", "tests/cost", *OF_A_NODE), servers=("release",)),
         minutes=1,
+        runs_alone=True,  # its counts of system calls rise under load
     )
 ]
-REAL = [
-    processes(
-        "real processes, clients and the console", "-m 'not full and not tsan'", ALL_FOLDERS, 25
-    )
+IN_THE_GATE = "not full and not tsan"
+QUICK_REAL = [
+    processes("real processes: each feature", f"-m 'quick and {IN_THE_GATE}'", ALL_FOLDERS, 4)
+]
+OTHER_REAL = [
+    processes("real processes: the others", f"-m 'not quick and {IN_THE_GATE}'", ALL_FOLDERS, 28)
 ]
 E2E = [processes("end to end", "-m 'not tsan and not arm64'", "tests/e2e", 90, PROGRAMS)]
 COMPAT = [processes("clients", "", "tests/compat", 10, PROGRAMS)]
@@ -215,8 +222,8 @@ SLOW_REAL = [
     ),
 ]
 SLOW_SIM = [
-    simulation(f"more seeds: {name}", f"--{name} --first {gate + 1} --seeds {more}")
-    for name, (gate, more, _) in SEEDS.items()
+    simulation(f"more seeds: {name}", f"--{name} --first {quick + 1} --seeds {more}")
+    for name, (quick, more, _) in SEEDS.items()
 ]
 # Tests that fork do not go with TSan; they run in the other builds.
 WITHOUT_FORKS = "GTEST_FILTER='-*Death*:*Dies*:*Aborts*:*Asserts*'"
@@ -251,17 +258,22 @@ ASAN = [
 ]
 TIDY = [Step("clang-tidy with all checks", RELEASE, "scripts/lint --all", minutes=10)]
 
-# In the order in which they begin, lane by lane.
-STEPS = [BUILD_BINARY, INSTALL_CLIENTS, *UNIT, *SIM, *COST, *REAL]
+# In the order in which they begin, lane by lane. The step that runs alone comes early, where it
+# need not wait for a long step of another lane.
+STEPS = [BUILD_BINARY, INSTALL_CLIENTS, *COST]
+STEPS += UNIT + SIM + RECORDED_SEEDS + QUICK_REAL + OTHER_REAL
 # The long tests leave CPU time, so nothing that a build needs may wait behind them.
 STEPS += [INSTALL_PROGRAMS, INSTALL_ARM64_LIBRARIES, *E2E, *COMPAT, *CONSOLE, *GUIDES]
 STEPS += SLOW_UNIT + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY
 
+QUICK = UNIT + SIM + QUICK_REAL
 LAYERS = {
-    "gate": UNIT + SIM + COST + REAL,
+    "quick": QUICK,
+    # The recorded seeds take the CPU time that the other tests with real processes leave.
+    "gate": QUICK + COST + RECORDED_SEEDS + OTHER_REAL,
     "slow": SLOW_UNIT + SLOW_REAL + TSAN + SLOW_SIM + ARM64 + ASAN + TIDY,
     "unit": UNIT + SLOW_UNIT,
-    "sim": SIM + SLOW_SIM,
+    "sim": SIM + RECORDED_SEEDS + SLOW_SIM,
     "e2e": E2E,
     "compat": COMPAT,
     "console": CONSOLE,

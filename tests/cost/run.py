@@ -1,7 +1,8 @@
 """Counts what small requests cost a node, and compares that with figures.json.
 
 The node has the code of `make build`, and runs under callgrind. So the counts do not depend on how
-fast or how busy the machine is. See docs/internals/testing.md#the-cost-of-requests.
+fast the machine is. Those of system calls rise when it is busy, so run nothing beside this. See
+docs/internals/testing.md#the-cost-of-requests.
 """
 
 import argparse
