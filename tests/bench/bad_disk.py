@@ -18,7 +18,7 @@ import time
 from collections.abc import Callable
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path[:0] = [os.path.join(ROOT, "tests", "e2e"), os.path.join(ROOT, "tests")]
+sys.path[:0] = [os.path.join(ROOT, "tests/e2e/helpers"), os.path.join(ROOT, "tests")]
 
 from own_disk import can_make_disks, frozen, own_disk
 from steady_load import PatientClient

@@ -26,7 +26,7 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path[:0] = [os.path.join(ROOT, "tests", "e2e"), os.path.join(ROOT, "tests")]
+sys.path[:0] = [os.path.join(ROOT, "tests/e2e/helpers"), os.path.join(ROOT, "tests")]
 
 from cluster import BINARY, Cluster, Node, environment, wait_for
 

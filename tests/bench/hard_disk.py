@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures one node beside MinIO on the model of a hard disk (tests/e2e/faulty_disk.py).
+"""Measures one node beside MinIO on the model of a hard disk (tests/e2e/helpers/faulty_disk.py).
 
 usage: hard_disk.py [BINARY]
 Needs root, FUSE, loop devices, xfsprogs and the Python of build/venv, to which it changes. Writes

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 
 import page
 
-sys.path[:0] = [os.path.join(page.ROOT, "tests", "e2e"), os.path.join(page.ROOT, "tests")]
+sys.path[:0] = [os.path.join(page.ROOT, "tests/e2e/helpers"), os.path.join(page.ROOT, "tests")]
 
 import cluster  # noqa: E402
 from cluster import environment, wait_for  # noqa: E402

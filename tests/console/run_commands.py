@@ -76,10 +76,10 @@ def scripts_of(call, function, file):
 def run_by_tests():
     """Pairs of a command line, and the function that runs it."""
     for folder in "guides", "e2e", "console":
-        for file in sorted(Path(TESTS, folder).glob("*.py")):
+        for file in sorted(Path(TESTS, folder).rglob("*.py")):
             module = ast.parse(file.read_text(encoding="utf-8"))
             for function in (one for one in module.body if isinstance(one, ast.FunctionDef)):
                 for call in (one for one in ast.walk(function) if isinstance(one, ast.Call)):
                     for script in scripts_of(call, function, file):
                         for line in IN_A_SCRIPT.findall(script.replace("\\\n", " ")):
-                            yield line, f"{folder}/{file.name}::{function.name}"
+                            yield line, f"{file.relative_to(TESTS)}::{function.name}"

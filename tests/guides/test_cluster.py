@@ -37,7 +37,9 @@ def test_cluster(page, lab, server):
 
     page.leave_out(*page.section("Let the nodes find each other"), because="see the next test")
     page.leave_out(page["/mnt/old"], because="see the next test")
-    page.leave_out(*page.section("Try it on one machine"), because="e2e/test_readme.py runs them")
+    page.leave_out(
+        *page.section("Try it on one machine"), because="e2e/project/test_readme.py runs them"
+    )
 
 
 def test_peers_and_an_old_disk_beside_the_node_that_came_back_empty(lab, server):

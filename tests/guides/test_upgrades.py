@@ -1,4 +1,4 @@
-"""The restarts of the page. e2e/test_upgrade.py does them with the binaries of earlier releases."""
+"""The restarts of the page. e2e/upgrades/test_upgrade.py does them with the binaries of earlier releases."""
 
 from pathlib import Path
 

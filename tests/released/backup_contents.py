@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent), str(HERE.parent / "e2e")]
+sys.path[:0] = [str(HERE.parent), str(HERE.parent / "e2e" / "helpers")]
 
 from backup_command import Place, back_up
 from bodies import MIB, content

@@ -1,4 +1,4 @@
-"""Makes the archives that tests/e2e/test_released_data.py opens: data directories of a lone node and of
+"""Makes the archives that tests/e2e/upgrades/test_released_data.py opens: data directories of a lone node and of
 three, written by the binary of a release, and stopped by a header in Latin-1 at the end; and the four disks
 of one node.
 
@@ -12,7 +12,7 @@ import sys
 import tempfile
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.dirname(HERE), os.path.join(os.path.dirname(HERE), "e2e")]
+sys.path[:0] = [os.path.dirname(HERE), os.path.join(os.path.dirname(HERE), "e2e", "helpers")]
 
 import contents  # noqa: E402
 import feed_contents  # noqa: E402

@@ -13,6 +13,7 @@ import sys
 import zlib
 
 import pytest
+from clocks import WRONG_CLOCK
 from console_client import Console
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, Node, environment
 from ports import free_port, port_is_free
@@ -293,10 +294,9 @@ def test_a_session_ends_unless_it_is_renewed(tmp_path):
         node = cluster.any()
         idle, busy = at(node).sign_in(), at(node).sign_in()
         latest_ms = busy.call("session").ok()["latest_ms"]
-        script = os.path.join(os.path.dirname(__file__), "wrong_clock.py")
         for minutes, statuses in ((50, [200, 200]), (70, [401, 200]), (140, [401, 401])):
             node.stop()
-            node.prefix = [sys.executable, script, str(minutes * 60)]
+            node.prefix = [sys.executable, WRONG_CLOCK, str(minutes * 60)]
             node.start()
             assert [idle.call("session").status, busy.call("renew").status] == statuses, minutes
             if statuses[1] == 200:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import boto3
 import pytest
+from clocks import WRONG_CLOCK
 from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY, Hamster, environment
 from ports import free_port, port_is_free
 from proxies import NGINX
@@ -323,7 +324,7 @@ def test_a_wrong_key_clock_or_address_is_explained(hamster):
     status = f"status -endpoint {hamster.admin}"
     for name in ("HAMSTER_ACCESS_KEY_ID", "HAMSTER_SECRET_ACCESS_KEY"):
         assert "Check HAMSTER_ACCESS_KEY_ID and" in failure(status, **{name: "mistyped"})
-    fast = [sys.executable, Path(__file__).with_name("wrong_clock.py"), "5400"]
+    fast = [sys.executable, WRONG_CLOCK, "5400"]
     assert re.search("this machine is 1 h .* ahead of", failure(status, before=fast))
     for verb in ("status", "token"):
         assert "serves S3" in failure(f"{verb} -endpoint {hamster.endpoint}")

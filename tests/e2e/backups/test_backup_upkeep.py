@@ -8,6 +8,7 @@ import sys
 import tarfile
 from pathlib import Path
 
+import backup_contents
 import pytest
 from backup_command import (
     DEBIANS_RESTIC,
@@ -21,14 +22,11 @@ from backup_command import (
     typed,
 )
 from bodies import MIB
+from clocks import WRONG_CLOCK
 from every_kind import ask
 from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY, Hamster, wait_for
 from import_command import s3_of
 from test_upgrade import LEVEL, binary_of, wait_level
-
-sys.path.insert(0, str(Path(ROOT, "tests/released")))
-
-import backup_contents
 
 ONE_DAY_ONLY = "-keep-days", 1, "-keep-weeks", 0, "-keep-months", 0
 SHORT_DAYS = ["-lifecycle-day", "100ms"]
@@ -334,7 +332,7 @@ def test_downtime_ages_no_snapshot(node, place):
     place.add_to(node, *ONE_DAY_ONLY)
     before = {back_up(node)["snapshot"] for _ in range(2)}
     node.stop()
-    node.prefix = [sys.executable, str(Path(ROOT, "tests/e2e/wrong_clock.py")), str(400 * 86_400)]
+    node.prefix = [sys.executable, WRONG_CLOCK, str(400 * 86_400)]
     node.start()
     assert node.verb("accept-time", "-force").returncode == 0
     back_up(node)

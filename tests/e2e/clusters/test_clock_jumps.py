@@ -5,9 +5,9 @@ import shutil
 import sys
 import time
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import pytest
+from clocks import WRONG_CLOCK
 from hamster_process import BINARY, wait_for
 from paired_sites import client_at, pair_sites, said, wait_site
 from s3_client import OffClient
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.skipif(
 )
 
 AHEAD_S = 1000 * 24 * 3600
-WRONG = [sys.executable, str(Path(__file__).with_name("wrong_clock.py")), str(AHEAD_S)]
+WRONG = [sys.executable, WRONG_CLOCK, str(AHEAD_S)]
 OBJECT = {"Bucket": "records", "Key": "k"}
 
 

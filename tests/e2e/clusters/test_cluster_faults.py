@@ -12,6 +12,7 @@ import sys
 import time
 
 import pytest
+from clocks import WRONG_CLOCK
 from cluster import Cluster, all_there, wait_for
 from marks import only_full
 from s3_client import OffClient
@@ -413,8 +414,7 @@ def test_a_node_whose_clock_is_ten_years_off(tmp_path, offset_s):
         assert right.client().request("PUT", "/bucket")[0] == 200
         stored = put_many(right, "before", 20)
         wrong = cluster.new_node()
-        wrong.prefix = [sys.executable, os.path.join(os.path.dirname(__file__), "wrong_clock.py"),
-                        str(offset_s)]
+        wrong.prefix = [sys.executable, WRONG_CLOCK, str(offset_s)]
         wrong.start(token=right.token())
         its_year = time.gmtime(time.time() + offset_s).tm_year
         assert wrong.log().startswith(f"{its_year}-"), wrong.log()  # it is wrong indeed

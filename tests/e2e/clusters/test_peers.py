@@ -1,5 +1,5 @@
 """Nodes with one list of peers form a cluster by themselves. Names under .localhost need no name
-server; test_by_name.py has one."""
+server; test_chart_pods.py has one."""
 
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""The Helm chart, by helm and by a real control plane. test_by_name.py runs its pods."""
+"""The Helm chart, by helm and by a real control plane. test_chart_pods.py runs its pods."""
 
 import base64
 import os

@@ -108,7 +108,7 @@ class GitHub:
 
     def __init__(self, home):
         self.home = home
-        (home / "gh").symlink_to(Path(__file__).with_name("stand_in_gh.py"))
+        (home / "gh").symlink_to(Path(ROOT, "tests/e2e/helpers/stand_in_gh.py"))
         (home / "packaging").mkdir()
         for name in ("publish", "version"):
             shutil.copy(PACKAGING / name, home / "packaging")

@@ -11,12 +11,13 @@ import urllib.request
 from pathlib import Path
 
 import pytest
+from hamster_process import ROOT
 from ports import free_port
 from test_encryption import OWN_KEY
 
 from cluster import Cluster, Node, wait_for
 
-VAULT = Path(__file__).parents[2] / "build/vault/bin/vault"
+VAULT = Path(ROOT, "build/vault/bin/vault")
 BODY = b"a body that nobody reads without its key" * 100
 # Wraps by reversing the hex digits; it only has to give back what it got.
 PROGRAM = """#!/bin/sh

@@ -9,7 +9,9 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-PAGE = (Path(__file__).parents[2] / "docs/formats/audit-files.md").read_text()
+from hamster_process import ROOT
+
+PAGE = Path(ROOT, "docs/formats/audit-files.md").read_text()
 FIELDS = {
     key: (int(number), kind)
     for number, key, kind in re.findall(r"^\| (\d+) \| `(\w+)` \| (\w+) \|$", PAGE, re.MULTILINE)

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from botocore.exceptions import ClientError
 from declaring import anonymous
+from hamster_process import ROOT
 from import_command import importing, is_complete_only_with, job_of, s3_of
 from other_stores import (
     ceph,
@@ -248,7 +249,7 @@ def test_from_seaweedfs_whose_listings_have_faults(fresh, tmp_path):
 
 
 def test_what_minio_hides_is_not_called_copied_and_the_manual_finds_it(fresh, tmp_path):
-    manual = (Path(__file__).parents[2] / "docs/reference/import.md").read_text()
+    manual = Path(ROOT, "docs/reference/import.md").read_text()
     search = re.search(r"^find .*", manual, re.MULTILINE)[0]
     with minio(tmp_path) as old:
         there, keys = old.client(), (old.access_key, old.secret_key)

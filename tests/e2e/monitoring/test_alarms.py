@@ -11,7 +11,7 @@ import pytest
 
 from cluster import Cluster, wait_for
 
-ROOT = Path(__file__).parents[2]
+ROOT = Path(__file__).parents[3]
 SERIES = re.compile(
     r'^hamster_alarm\{name="(\w+)",severity="(\w+)",subject="(\w*)"\} (\d+)$', re.MULTILINE
 )

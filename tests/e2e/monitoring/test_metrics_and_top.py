@@ -11,9 +11,9 @@ import struct
 import subprocess
 import sys
 import termios
-from pathlib import Path
 
 import pytest
+from clocks import WRONG_CLOCK
 from hamster_process import BINARY, environment
 from stand_ins import certificate
 
@@ -105,7 +105,7 @@ def test_any_node_answers_for_the_cluster_while_others_are_down(tmp_path):
 def test_a_wrong_clock_shows_on_its_node(tmp_path):
     with Cluster(tmp_path, size=2) as cluster:
         wrong = cluster.new_node()
-        wrong.prefix = [sys.executable, Path(__file__).with_name("wrong_clock.py"), "-90"]
+        wrong.prefix = [sys.executable, WRONG_CLOCK, "-90"]
         wrong.start(token=cluster.any().token())
 
         def has_offsets(answer):

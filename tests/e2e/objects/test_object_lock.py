@@ -11,6 +11,7 @@ import sys
 import time
 
 import pytest
+from clocks import WRONG_CLOCK
 from s3_client import Client, OffClient
 
 from cluster import Cluster
@@ -90,7 +91,7 @@ def test_a_clock_that_leaps_ends_no_lock(tmp_path):
         leap_s = 30 * DAY_S + 1800  # not at the edge of an hour: the clocks count whole ms
         node.prefix = [
             sys.executable,
-            os.path.join(os.path.dirname(__file__), "wrong_clock.py"),
+            WRONG_CLOCK,
             str(leap_s),
         ]
         node.start()

@@ -2,29 +2,26 @@
 stopped: its release could not start on them again."""
 import os
 import shutil
-import sys
 import tarfile
 
+import contents
+import feed_contents
+import key_contents
+import minio_contents
+import protection_contents
 import pytest
+import revoked_contents
+import site_contents
+import transfer_contents
+import website_contents
 from cluster import Cluster, Node, wait_for
-from hamster_process import DiskNode
+from hamster_process import ROOT, DiskNode
 from marks import only_full
 from import_command import importing, job_of, s3_of
 from ports import fixed_ports
 from test_admin_requests import at_socket
 
-RELEASED = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "released")
-sys.path.insert(0, RELEASED)
-
-import contents  # noqa: E402
-import feed_contents  # noqa: E402
-import key_contents  # noqa: E402
-import minio_contents  # noqa: E402
-import protection_contents  # noqa: E402
-import revoked_contents  # noqa: E402
-import site_contents  # noqa: E402
-import transfer_contents  # noqa: E402
-import website_contents  # noqa: E402
+RELEASED = os.path.join(ROOT, "tests", "released")
 
 ARCHIVES = sorted(name for name in os.listdir(RELEASED) if name.endswith(".tar.xz"))
 # `make test` opens what a node alone wrote in each format, but clusters and several disks only in the

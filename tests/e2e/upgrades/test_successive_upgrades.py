@@ -3,26 +3,22 @@ each release it begins to use what is new. In the end all still works, and nothi
 
 import contextlib
 import json
-import sys
 import urllib.request
-
-import pytest
-from declaring import applied, as_key, user_with_key
-from hamster_process import LIMIT_S, ROOT
-from paired_sites import client_at, pair_sites, said, versioned_bucket
-from ports import free_port
-from test_upgrade import LEVEL, RELEASE, Upgrade, binary_of, wait_level
-
-from cluster import BINARY, Cluster, wait_for
-
-sys.path.insert(0, f"{ROOT}/tests/released")
 
 import contents
 import feed_contents
 import key_contents
 import minio_contents
+import pytest
 import transfer_contents
 import website_contents
+from declaring import applied, as_key, user_with_key
+from hamster_process import LIMIT_S
+from paired_sites import client_at, pair_sites, said, versioned_bucket
+from ports import free_port
+from test_upgrade import LEVEL, RELEASE, Upgrade, binary_of, wait_level
+
+from cluster import BINARY, Cluster, wait_for
 
 pytestmark = [pytest.mark.full, pytest.mark.long, pytest.mark.usefixtures("defaults")]
 
