@@ -9,9 +9,9 @@ import uuid
 import boto3
 import pytest
 from aws_cli import AWS
+from aws_s3api import api
 from botocore.exceptions import ClientError
 from hamster_process import BINARY
-from test_aws_cli import api
 
 
 @pytest.fixture

@@ -9,11 +9,7 @@ from aws_cli import AWS
 from shrinking import shrinking
 from trees import same
 from proxies import as_answered
-
-
-def api(run, *args, **kw):
-    text = run(AWS, "s3api", *args, **kw)
-    return json.loads(text) if isinstance(text, str) and text.strip() else text
+from aws_s3api import api
 
 
 def test_whole_job(run, endpoint, new_bucket, tmp_path):

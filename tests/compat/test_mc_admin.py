@@ -15,13 +15,13 @@ import pytest
 import urllib3
 from argon2.low_level import Type, hash_secret_raw
 from Crypto.Cipher import AES, ChaCha20_Poly1305
+from earlier_releases import LAST_RELEASE, binary_of
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY, Hamster, wait_for
 from minio import MinioAdmin
 from minio.credentials import StaticProvider
 from minio.error import MinioAdminException
 from paired_sites import paired_sites
 from s3_client import Client
-from test_upgrade import LAST_RELEASE, binary_of
 from webhook_receiver import Receiver
 
 from cluster import BINARY, Cluster, Node

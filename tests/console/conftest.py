@@ -13,7 +13,7 @@ import pytest
 from botocore.config import Config
 from console_client import Console
 from console_page import FAR_HOST, ConsolePage
-from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY
+from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY, Hamster
 from playwright.sync_api import sync_playwright
 from ports import free_port, port_is_free
 from proxies import nginx_command
@@ -124,3 +124,9 @@ def behind_nginx(tmp_path_factory):
     for proxy in proxies:
         proxy.kill()
         proxy.wait()
+
+
+@pytest.fixture
+def second():
+    with Hamster() as node:
+        yield node

@@ -38,7 +38,8 @@ NAMED = {
     "::test_a_restore_that_is_repeated_after_a_crash_undoes_no_revocation",
     "backup set -here": "e2e/backups/test_backup_control.py"
     "::test_a_backup_is_watched_from_any_node_and_moves_only_on_request",
-    "disk list -free": "e2e/disks/test_disk_verbs.py::test_a_dead_disk_is_named_and_replaced_from_afar",
+    "disk list -free": "e2e/disks/test_disk_verbs.py"
+    "::test_a_dead_disk_is_named_and_replaced_from_afar",
     "import status": "e2e/admin/test_endpoint.py::SCRIPT",
     "objects -at-risk": "e2e/admin/test_objects_verb.py::test_a_lone_node_has_everything_at_risk",
     "remote set -bytes-per-second": "e2e/backups/test_store_flags.py"
@@ -48,10 +49,12 @@ NAMED = {
     "replication skip": "e2e/sites/test_replication.py"
     "::test_a_null_version_fails_while_another_one_is_there",
     "retention report -csv": "e2e/objects/test_object_lock.py::test_the_report_of_a_bucket",
-    "rotate-ca": "e2e/encryption/test_rotations.py::test_the_certificate_of_a_removed_node_opens_nothing",
+    "rotate-ca": "e2e/encryption/test_rotations.py"
+    "::test_the_certificate_of_a_removed_node_opens_nothing",
     "site verify -mend": "e2e/sites/test_site_verbs.py"
     "::test_verify_finds_and_mends_what_the_second_site_has_deleted",
-    "top": "e2e/monitoring/test_metrics_and_top.py::test_any_node_answers_for_the_cluster_while_others_are_down",
+    "top": "e2e/monitoring/test_metrics_and_top.py"
+    "::test_any_node_answers_for_the_cluster_while_others_are_down",
 }
 
 

@@ -515,12 +515,6 @@ def test_an_import_is_repeated_with_its_choices(root, store, signed_in):
     ).to_be_checked()
 
 
-@pytest.fixture
-def second():
-    with Hamster() as node:
-        yield node
-
-
 def test_the_dialogs_of_sites(fresh, second, open_console):
     versioned_bucket(client_at(fresh), "photos")
     pair_sites(fresh, second)

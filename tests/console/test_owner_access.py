@@ -7,8 +7,8 @@ import urllib.parse
 import pytest
 from botocore.exceptions import ClientError
 from console_client import Console
+from owner_steps import all_closed, field, press, setting
 from playwright.sync_api import expect
-from test_owner import all_closed, field, press, setting
 
 USER = "arn:aws:iam::000000000000:user/"
 

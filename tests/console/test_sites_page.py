@@ -3,17 +3,11 @@
 import pytest
 from access_steps import block, fill, submit, user_with
 from console_client import Console
-from hamster_process import Hamster, wait_for
+from hamster_process import wait_for
 from paired_sites import client_at, expire_after, pair_sites, versioned_bucket, wait_site
 from playwright.sync_api import expect
 
 READ_ONLY = "This site is read-only."
-
-
-@pytest.fixture
-def second():
-    with Hamster() as node:
-        yield node
 
 
 def box(console, name="This site"):

@@ -11,7 +11,7 @@ def install(machine, page):
     machine.follow(page["e2fsprogs"])
     if machine.path("/dist/staged").exists():
         machine.write("/etc/systemd/system.conf.d/test.conf", SMALL_FILES)
-        # The last step of `make install`. tests/e2e/deployment/test_make_install.py clones and compiles.
+        # The last step of `make install`. test_make_install.py in tests/e2e clones and compiles.
         last_step = {from_source.text: "/dist/staged/install"}
         machine.follow(from_source, replace=last_step)
         page.leave_out(from_package, because="it is run if HAMSTER_PACKAGE is set")

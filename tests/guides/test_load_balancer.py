@@ -1,4 +1,5 @@
-"""HAProxy in front of one node. tests/e2e/deployment/test_behind_proxies.py has clusters and other proxies."""
+"""HAProxy in front of one node. tests/e2e/deployment/test_behind_proxies.py has clusters and
+other proxies."""
 
 import shlex
 import shutil

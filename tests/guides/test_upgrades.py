@@ -1,10 +1,11 @@
-"""The restarts of the page. e2e/upgrades/test_upgrade.py does them with the binaries of earlier releases."""
+"""The restarts of the page. e2e/upgrades/test_upgrade.py does them with the binaries of
+earlier releases."""
 
 from pathlib import Path
 
 import pytest
 from hamster_process import ROOT
-from test_released_data import NEWEST, Sparse
+from released_archives import NEWEST, Sparse
 
 from .clusters import assert_serves, three_peers
 

@@ -3,16 +3,12 @@
 import json
 
 import pytest
+from admin_callers import send
+from botocore.credentials import Credentials
 from console_client import Console
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
+from minio_admin import OTHER, Person, document, refused, root_of, rule, status_of
 from paired_sites import paired_sites, said
-from test_admin_rights import Credentials, send
-from test_mc_admin_users import OTHER, Person, document, refused, root_of, rule, status_of
-
-
-@pytest.fixture(scope="module")
-def root(hamster):
-    return root_of(hamster)
 
 
 def token_of(person):

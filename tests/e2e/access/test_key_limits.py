@@ -1,16 +1,13 @@
 """A key that may manage users cannot leave its limit or its end behind."""
 
 import pytest
-from botocore.credentials import Credentials
-from console_client import Console
-from test_admin_rights import (
+from admin_callers import (
     ACCOUNT,
     HARMLESS,
     JOIN,
     ROOT_KEY,
     TAGS,
     Manager,
-    Site,
     allow,
     document,
     inline,
@@ -21,16 +18,13 @@ from test_admin_rights import (
     says,
     trusting,
 )
+from botocore.credentials import Credentials
+from console_client import Console
 
 EVERYTHING = allow("*", "admin:*", JOIN)
 NO_OBJECTS = document(allow("iam:*", "sts:*", "admin:*", JOIN))
 END = {"expires": "2099-01-01"}
 REFUSAL = "an end or a policy of its own"
-
-
-@pytest.fixture(scope="module")
-def site(hamster):
-    return Site(hamster)
 
 
 def administrator(site, limits=None, session=None):

@@ -9,28 +9,11 @@ from botocore.exceptions import ClientError
 from declaring import SECRET, applied, refused
 from hamster_process import Hamster
 from paired_sites import said
-from test_site_identities import document
-from test_without_role import (
-    ACCOUNT,
-    DENIED,
-    ISSUER,
-    S3,
-    Issuer,
-    client,
-    outcome,
-    policy,
-    rule,
-    user,
-    writes,
-)
+from site_steps import document
+from temporary_keys import ACCOUNT, DENIED, ISSUER, S3, client, outcome, policy, rule, user, writes
 
 AFAR = "203.0.113.9"
 OPERATOR = "arn:aws:iam::aws:policy/operator"
-
-
-@pytest.fixture(scope="module")
-def issuer(tmp_path_factory):
-    return Issuer(tmp_path_factory.mktemp("issuer"))
 
 
 @pytest.fixture(scope="module")

@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from test_mc_admin_users import Person, root_of, status_of
+from minio_admin import Person, root_of, status_of
 
 
 @pytest.fixture(scope="module")

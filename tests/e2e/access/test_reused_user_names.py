@@ -1,44 +1,27 @@
 """A new user or role gets nothing that policies gave to an earlier one of its name."""
 
 import pytest
+from admin_callers import (
+    ACCOUNT,
+    ROOT_KEY,
+    Manager,
+    document,
+    listing,
+    role_for,
+    shared_with,
+    trusting,
+)
 from botocore.exceptions import ClientError
 from declaring import applied, as_key, saved, user_with_key
 from hamster_process import Hamster
 from paired_sites import client_at, pair_sites, paired_sites, said, site_call, wait_site
-from test_admin_rights import (
-    ACCOUNT,
-    ROOT_KEY,
-    Manager,
-    Site,
-    document,
-    new_name,
-    role_for,
-    trusting,
-)
 
 from cluster import wait_for
 
 
 @pytest.fixture(scope="module")
-def site(hamster):
-    return Site(hamster)
-
-
-@pytest.fixture(scope="module")
 def s3(site):
     return site.client("s3", ROOT_KEY)
-
-
-def listing(bucket, arn, effect="Allow", element="Principal"):
-    about = {"Action": "s3:ListBucket", "Resource": f"arn:aws:s3:::{bucket}"}
-    return {"Effect": effect, element: {"AWS": arn}} | about
-
-
-def shared_with(s3, arn):
-    bucket = new_name()
-    s3.create_bucket(Bucket=bucket)
-    s3.put_bucket_policy(Bucket=bucket, Policy=document(listing(bucket, arn)))
-    return bucket
 
 
 def denied():

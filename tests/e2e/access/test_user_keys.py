@@ -11,20 +11,14 @@ import urllib3
 from botocore.config import Config
 from botocore.exceptions import ClientError
 from console_client import Console
+from earlier_releases import binary_of
 from hamster_process import BINARY, Hamster, wait_for
 from paired_sites import client_at, pair_sites, paired_sites, said, versioned_bucket, wait_site
-from test_released_data import RELEASED, Sparse
-from test_upgrade import binary_of
+from released_archives import RELEASED, Sparse
 
 from cluster import Cluster, Node
 
 WITHOUT_KEY_NAMES = "7adf723"  # 0.14.0
-
-
-@pytest.fixture(scope="module")
-def node():
-    with Hamster() as running:
-        yield running
 
 
 def owner(node, name):

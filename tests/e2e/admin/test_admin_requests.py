@@ -1,18 +1,16 @@
 """What a request to the admin API or to the console says is done or refused, never dropped."""
 
-import http.client
 import json
 import pathlib
 import re
-import socket
 
 import pytest
+from admin_api import POLICY, at_socket, printed
 from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from console_client import Console
 from hamster_process import ACCESS_KEY, ROOT, SECRET_KEY, Hamster
-from test_openapi import POLICY, printed
 from webhook_receiver import Receiver
 
 VALUES = {"null": None, "boolean": True, "integer": 1, "string": "1", "array": [], "object": {}}
@@ -23,18 +21,6 @@ def node():
     with Hamster() as one:
         one.json("user", "create", "1")  # so a request that lost a field would find something to do
         yield one
-
-
-def at_socket(node):
-    def send(method, path, body):
-        connection = http.client.HTTPConnection("node")
-        with socket.socket(socket.AF_UNIX) as connection.sock:
-            connection.sock.connect(f"{node.data_dir}/admin.sock")
-            connection.request(method, path, body)
-            answer = connection.getresponse()
-            return answer.status, json.load(answer)
-
-    return send
 
 
 def with_signature(node):

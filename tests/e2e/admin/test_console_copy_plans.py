@@ -4,16 +4,11 @@ import datetime
 
 import pytest
 from console_client import Console
+from console_store import ARN, Store, allow, error_of, policy
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster
-from test_console_files import ARN, Store, allow, error_of, policy
 
 NOW = datetime.datetime.now(datetime.UTC)
 GOVERNANCE, COMPLIANCE = "GOVERNANCE", "COMPLIANCE"
-
-
-@pytest.fixture(scope="module")
-def store(hamster):
-    return Store(hamster)
 
 
 def retained(mode, days):

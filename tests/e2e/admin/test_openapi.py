@@ -1,9 +1,7 @@
 """The OpenAPI document is valid, and says the truth about the answers of a node."""
 
 import base64
-import http.client
 import json
-import socket
 import subprocess
 import urllib.parse
 import urllib.request
@@ -12,12 +10,12 @@ from pathlib import Path
 import jsonschema
 import openapi_spec_validator
 import pytest
+from admin_api import POLICY, ask, printed
 from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY, Hamster
 from import_command import s3_of
 
-from cluster import Cluster, counts_of, hamster, wait_for
+from cluster import Cluster, counts_of, wait_for
 
-POLICY = '{"Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}'
 # They come first, so that the lists are not empty.
 CHANGES = {
     "CreateUser": {"name": "ada"},
@@ -65,12 +63,6 @@ ARGUMENTS_OF_READS = {
 }
 
 
-def printed(*flags):
-    run = hamster("openapi", *flags)
-    assert run.returncode == 0, run.stderr
-    return json.loads(run.stdout)
-
-
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
     with Cluster(tmp_path_factory.mktemp("node"), 1) as cluster:
@@ -81,15 +73,6 @@ def node(tmp_path_factory):
         assert client.request("PUT", "/records/a", headers=held, body=b"1")[0] == 200
         counts_of(cluster.any())
         yield cluster.any()
-
-
-def ask(node, method, path, request):
-    connection = http.client.HTTPConnection("node")
-    with socket.socket(socket.AF_UNIX) as connection.sock:
-        connection.sock.connect(f"{node.data_dir}/admin.sock")
-        connection.request(method, path, json.dumps(request) if method == "POST" else None)
-        answer = connection.getresponse()
-        return answer.status, json.load(answer)
 
 
 @pytest.mark.parametrize("flags", [[], ["-console"]])

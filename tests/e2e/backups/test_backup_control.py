@@ -1,37 +1,15 @@
 """What an operator types and is told about backups: schedules, passwords, disks and alarms."""
 
 import json
-import os
 
-import pytest
-from backup_command import DEBIANS_RESTIC, NAME, Place, back_up, done, plan_of, typed
+from backup_command import DEBIANS_RESTIC, NAME, back_up, done, plan_of, typed
+from backup_steps import alarms_of, put
 from bodies import MIB
 from every_kind import ask
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
 from import_command import s3_of
 
 from cluster import Cluster
-
-
-@pytest.fixture
-def place(tmp_path):
-    return Place(tmp_path)
-
-
-@pytest.fixture
-def node(fresh):
-    fresh.json("bucket", "create", "photos")
-    return fresh
-
-
-def put(node, key, size=1000):
-    ask(node.client(), "PUT", f"/photos/{key}", body=os.urandom(size))
-
-
-def alarms_of(node):
-    """Those about backups, by name."""
-    alarms = wait_for("a status", node.status)["alarms"]
-    return {one["name"]: one for one in alarms if one["name"].startswith("backup_")}
 
 
 def snapshots_of(node, *words):

@@ -11,7 +11,6 @@ from backup_command import (
     DEBIANS_RESTIC,
     NAME,
     RESTICS,
-    Place,
     back_up,
     done,
     plan_of,
@@ -27,18 +26,7 @@ from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
 from import_command import s3_of
 from master_keys import allow_encrypt
 from other_stores import versions_in
-from test_without_role import assume, client, outcome
-
-
-@pytest.fixture
-def place(tmp_path):
-    return Place(tmp_path)
-
-
-@pytest.fixture
-def node(fresh):
-    fresh.json("bucket", "create", "photos")
-    return fresh
+from temporary_keys import assume, client, outcome
 
 
 def put(node, key, size=1000):

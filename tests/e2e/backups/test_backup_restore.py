@@ -3,37 +3,25 @@
 import datetime
 import json
 import os
-import re
-import subprocess
 from pathlib import Path
 
 import pytest
-from backup_command import NAME, Place, back_up, done, typed
+from backup_command import NAME, back_up, done, typed
 from bodies import MIB
-from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, DiskNode, Hamster, environment, wait_for
+from hamster_process import DiskNode, Hamster, wait_for
 from import_command import s3_of
 from own_disk import can_make_disks, own_disk
-from store_front import Relay, fronted_node
-from test_without_role import outcome
+from temporary_keys import outcome
+from unfinished_restores import UNFINISHED, alarms_of, begin_and_leave
 
 from cluster import Cluster
 
 OVER_HTTP = "-allow-sse-c-http"
 OWN_KEY = {"SSECustomerAlgorithm": "AES256", "SSECustomerKey": b"k" * 32}
-UNFINISHED = "restore_unfinished"
-
-
-@pytest.fixture
-def place(tmp_path):
-    return Place(tmp_path)
 
 
 def read(s3, key, bucket="docs", **more):
     return s3.get_object(Bucket=bucket, Key=key, **more)["Body"].read()
-
-
-def alarms_of(node):
-    return {alarm["name"]: alarm for alarm in node.json("status")["alarms"]}
 
 
 def restore(node, *words):
@@ -41,21 +29,6 @@ def restore(node, *words):
     run = typed(node, "restore", *words, "-force", "-json")
     assert run.stdout, (run, node.log())
     return run.returncode, json.loads(run.stdout)["restore"]
-
-
-def begin_and_leave(node, place, *words, until):
-    """Ends the command once `until` is in the text of the alarm."""
-    words = BINARY, "backup", "restore", "-from", place.text, *place.flags, "-force", *words
-    with subprocess.Popen(
-        [*map(str, words), "-data-dir", node.data_dir],
-        env=environment(),
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-    ) as command:
-        try:
-            wait_for(node.log, lambda: until in json.dumps(alarms_of(node).get(UNFINISHED)))
-        finally:
-            command.kill()
 
 
 def put_in_parts(s3, key, parts, **more):
@@ -71,36 +44,6 @@ def put_in_parts(s3, key, parts, **more):
 def stored_bytes(node):
     segments = Path(node.data_dir, "shards", "segments")
     return b"".join(path.read_bytes() for path in sorted(segments.iterdir()))
-
-
-class DenyingRelay(Relay):
-    """Of all reads, only those of an object's bytes are long."""
-
-    do_PUT = do_DELETE = Relay.do_GET
-
-    def do_GET(self):
-        first, last = map(int, re.findall(r"\d+", self.headers.get("Range", "0-0")))
-        if self.server.denies and "/data/" in self.path and last - first > 100_000:
-            self.send_error(403)
-        else:
-            super().do_GET()
-
-
-@pytest.fixture
-def stuck(place, fresh):
-    """A repository in a bucket, whose objects' bytes are denied until `go_on()`."""
-    with fronted_node() as front:
-        front.RequestHandlerClass, front.denies = DenyingRelay, True
-        front.s3.create_bucket(Bucket="vault")
-        place.in_bucket(front.node.endpoint, ACCESS_KEY, SECRET_KEY)
-        place.body = os.urandom(MIB)
-        fresh.json("bucket", "create", "docs", "-versioning")
-        s3_of(fresh).put_object(Bucket="docs", Key="plan", Body=place.body)
-        place.add_to(fresh)
-        back_up(fresh)
-        place.text = place.text.replace(front.node.endpoint, front.source[1])
-        place.go_on = lambda: setattr(front, "denies", False)
-        yield place
 
 
 def test_a_restore_outlasts_its_source_a_rotation_and_a_crash(stuck, fresh, tmp_path):

@@ -4,10 +4,8 @@ import shutil
 
 import pytest
 from backup_command import NAME, back_up, done, plan_of, typed
+from backup_steps import alarms_of
 from hamster_process import wait_for
-from test_backup_control import alarms_of, node, place, put  # noqa: F401
-
-# ruff: noqa: F811
 
 
 def swap(place, away, back=None):

@@ -16,21 +16,16 @@ import pytest
 import yaml
 from backup_command import DEBIANS_RESTIC, NAME, Place, back_up, done, typed
 from botocore.exceptions import ClientError
+from earlier_releases import binary_of
 from hamster_process import ACCESS_KEY, CLI_LIMIT_S, SECRET_KEY, Hamster, environment, wait_for
 from paired_sites import client_at, expire_after, pair_sites, said, versioned_bucket
+from replicas import Site, connect
 from s3_client import Client
-from test_backup_restore import begin_and_leave, stuck  # noqa: F401
-from test_replication import Site, connect
-from test_upgrade import binary_of
+from unfinished_restores import begin_and_leave
 from webhook_receiver import Receiver
 
 WITHOUT_SENDERS = "41a0d2d"  # the release whose snapshots lack them
 TOKEN = "the-token-of-the-receiver"
-
-
-@pytest.fixture
-def place(tmp_path):
-    return Place(tmp_path)
 
 
 @pytest.fixture
@@ -321,7 +316,7 @@ def test_what_was_revoked_stays_revoked(node, place, revoked_in):
         assert "deleted" not in names_of(store, "users") and not names_of(store, "roles")
 
 
-def test_a_restore_that_is_repeated_after_a_crash_undoes_no_revocation(stuck, fresh):  # noqa: F811
+def test_a_restore_that_is_repeated_after_a_crash_undoes_no_revocation(stuck, fresh):
     keys = {name: fresh.json("user", "create", name) for name in ("guest", "leaver", "stayer")}
     for name in "leaver", "stayer":
         fresh.json("policy", "attach", name, "readonly")

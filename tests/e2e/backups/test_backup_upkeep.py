@@ -14,7 +14,6 @@ from backup_command import (
     DEBIANS_RESTIC,
     NAME,
     RESTICS,
-    Place,
     back_up,
     done,
     plan_of,
@@ -23,24 +22,13 @@ from backup_command import (
 )
 from bodies import MIB
 from clocks import WRONG_CLOCK
+from earlier_releases import LEVEL, binary_of, wait_level
 from every_kind import ask
 from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY, Hamster, wait_for
 from import_command import s3_of
-from test_upgrade import LEVEL, binary_of, wait_level
 
 ONE_DAY_ONLY = "-keep-days", 1, "-keep-weeks", 0, "-keep-months", 0
 SHORT_DAYS = ["-lifecycle-day", "100ms"]
-
-
-@pytest.fixture
-def place(tmp_path):
-    return Place(tmp_path)
-
-
-@pytest.fixture
-def node(fresh):
-    fresh.json("bucket", "create", "photos")
-    return fresh
 
 
 @pytest.fixture

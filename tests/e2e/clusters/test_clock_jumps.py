@@ -2,16 +2,15 @@
 
 import os
 import shutil
-import sys
 import time
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from clocks import WRONG_CLOCK
+from clocks import AHEAD_S, WRONG, restart
+from earlier_releases import LAST_RELEASE, LEVEL, binary_of
 from hamster_process import BINARY, wait_for
 from paired_sites import client_at, pair_sites, said, wait_site
 from s3_client import OffClient
-from test_upgrade import LAST_RELEASE, LEVEL, binary_of
 
 from cluster import Cluster
 
@@ -19,19 +18,7 @@ pytestmark = pytest.mark.skipif(
     os.uname().machine != "x86_64", reason="wrong_clock.py is for x86-64"
 )
 
-AHEAD_S = 1000 * 24 * 3600
-WRONG = [sys.executable, WRONG_CLOCK, str(AHEAD_S)]
 OBJECT = {"Bucket": "records", "Key": "k"}
-
-
-def restart(nodes, prefix=()):
-    for node in nodes:
-        node.stop()
-    for node in nodes:
-        node.prefix = list(prefix)
-        node.start(wait=False)
-    for node in nodes:
-        node.wait_ready()
 
 
 def make_bucket(node):

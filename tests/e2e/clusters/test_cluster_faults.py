@@ -20,14 +20,6 @@ from s3_client import OffClient
 MIB = 1 << 20
 
 
-@pytest.fixture
-def three(tmp_path):
-    with Cluster(tmp_path) as cluster:
-        status, _, body = cluster.any().client().request("PUT", "/bucket")
-        assert status == 200, body
-        yield cluster
-
-
 def put_many(node, prefix, count, size=2000):
     """{path: body} of what was acknowledged."""
     client = node.client(30)

@@ -11,14 +11,6 @@ from hamster_process import BINARY, environment
 from ports import free_port
 
 
-@pytest.fixture
-def three(tmp_path):
-    with Cluster(tmp_path) as cluster:
-        status, _, body = cluster.any().client().request("PUT", "/bucket")
-        assert status == 200, body
-        yield cluster
-
-
 def drain(cluster, node):
     asked = next(n for n in cluster.running() if n is not node)
     run = asked.verb("drain", node.name, "-reencode", "-wait", limit_s=120)

@@ -8,24 +8,9 @@ import urllib.request
 
 import pytest
 from hamster_process import MORE_ENVIRONMENT
+from peer_lists import SECRET, address, start_by_name
 
 from cluster import Cluster, Node, all_there, wait_for
-
-SECRET = "the-secret-of-these-nodes"
-
-
-def address(node):
-    return f"{node.name}.localhost:{node.listen_port}"
-
-
-def start(node, peers, *more, secret=SECRET):
-    node.prefix = ["env", f"HAMSTER_JOIN_SECRET={secret}"]
-    listed = ",".join(address(peer) for peer in peers)
-    return node.start("-init", "-peers", listed, "-listen", node.listen, *more, wait=False)
-
-
-def start_by_name(node, peers, *more, **secret):
-    return start(node, peers, "-advertise", address(node), *more, **secret)
 
 
 def admin_answer(node, path):

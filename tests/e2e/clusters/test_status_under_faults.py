@@ -7,9 +7,9 @@ import os
 import struct
 
 import pytest
+from alarm_checks import standing, wait_for_check
+from earlier_releases import RELEASE, binary_of
 from own_disk import can_make_disks, frozen, own_disk
-from test_alarms import standing, wait_for_check
-from test_upgrade import RELEASE, binary_of
 from wired_cluster import wired_cluster
 
 from cluster import Cluster, wait_for

@@ -18,13 +18,13 @@ from pathlib import Path
 import pytest
 from bodies import MIB, content
 from console_client import Console
+from customer_keys import own_key
 from every_kind import ask
 from hamster_process import ACCESS_KEY, BINARY, MORE_ENVIRONMENT, SECRET_KEY, DiskNode
 from master_keys import give_master_key
+from several_disks import empty
 from stand_ins import certificate
 from steady_load import PatientClient, SteadyClient
-from test_disks import empty
-from test_encryption import own_key
 
 from cluster import Cluster, Node, wait_for
 

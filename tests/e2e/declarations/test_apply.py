@@ -10,20 +10,9 @@ import yaml
 from botocore.exceptions import ClientError
 from declaring import SECRET, anonymous, applied, as_key, last_record, refused, saved, user_with_key
 from hamster_process import ROOT, Hamster, environment, free_port
-from paired_sites import client_at, said
+from paired_sites import said
 
 from cluster import wait_for
-
-
-@pytest.fixture(scope="module")
-def node():
-    with Hamster() as one:
-        yield one
-
-
-@pytest.fixture(scope="module")
-def s3(node):
-    return client_at(node)
 
 
 def allowing(*actions, **more):

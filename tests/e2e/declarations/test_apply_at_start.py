@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 from botocore.exceptions import ClientError
 from declaring import SECRET, anonymous, applied, as_key, refused, saved, user_with_key
+from earlier_releases import binary_of
 from hamster_process import BINARY, DiskNode, Hamster
+from minio_style_server import Server
 from paired_sites import client_at, paired_sites, said
-from test_minio_variables import Server
-from test_peers import start_by_name
-from test_upgrade import binary_of
+from peer_lists import start_by_name
 
 from cluster import Cluster, Node, wait_for
 

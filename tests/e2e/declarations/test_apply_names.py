@@ -4,16 +4,10 @@ from contextlib import closing
 
 import pytest
 import yaml
+from declared_keys import keys, signs_in
 from declaring import applied, saved
 from hamster_process import Hamster
 from paired_sites import said
-from test_apply_endings import keys, signs_in
-
-
-@pytest.fixture(scope="module")
-def node():
-    with Hamster() as one:
-        yield one
 
 
 @pytest.fixture

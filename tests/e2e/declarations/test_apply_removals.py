@@ -5,28 +5,17 @@ from contextlib import closing
 
 import pytest
 import yaml
-from botocore.exceptions import ClientError
+from declared_keys import keys, signs_in, works
 from declaring import SECRET, anonymous, applied, as_key, refused, saved, user_with_key
+from earlier_releases import binary_of
 from hamster_process import Hamster
+from minio_admin import OTHER, Person
 from paired_sites import client_at, paired_sites, said, wait_site
-from test_mc_admin_users import OTHER, Person
-from test_upgrade import binary_of
 
 from cluster import wait_for
 
 BEFORE_LEVEL_21 = "41a0d2d"
 NOBODY = "http://127.0.0.1:1"
-
-
-@pytest.fixture(scope="module")
-def node():
-    with Hamster() as one:
-        yield one
-
-
-@pytest.fixture(scope="module")
-def s3(node):
-    return client_at(node)
 
 
 def policy(*statements):
@@ -35,22 +24,6 @@ def policy(*statements):
 
 def statement(effect, action, resource="*", **more):
     return {"Effect": effect, "Action": action, "Resource": resource} | more
-
-
-def keys(*names):
-    return [{"access-key": name, "secret-key": SECRET} for name in names]
-
-
-def works(call, **arguments):
-    try:
-        call(**arguments)
-    except ClientError:
-        return False
-    return True
-
-
-def signs_in(node, key):
-    return works(as_key(node, key, service="sts").get_caller_identity)
 
 
 def exported(node):

@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 import yaml
 from declaring import anonymous, applied, refused, saved
+from earlier_releases import LEVEL, WITHOUT_WEBSITES, binary_of, hold_level, wait_level
 from hamster_process import BINARY, Hamster, Node, free_port, wait_for
 from import_command import findings_of, is_complete_only_with, job_of
 from paired_sites import client_at, pair_sites, said, site_call, wait_site
-from test_site_identities import decide, waiting
-from test_upgrade import LEVEL, WITHOUT_WEBSITES, binary_of, hold_level, wait_level
+from site_steps import decide, waiting
 
 from cluster import Cluster
 

@@ -15,6 +15,7 @@ import subprocess
 import zlib
 from pathlib import Path
 
+import contents
 import pytest
 import xxhash
 from awscrt import checksums
@@ -23,7 +24,7 @@ from every_kind import EveryKind, ask
 from hamster_process import BINARY, ROOT
 from ports import fixed_ports
 from protobuf_fields import fields_of
-from test_released_data import PORTS, contents, open_whole
+from released_archives import PORTS, open_whole
 
 from cluster import Cluster, Node, all_there, hamster, wait_for
 

@@ -10,7 +10,6 @@ import pytest
 from bodies import content, get_until_known, put_until_known
 from chart import needs_helm
 from hamster_process import ACCESS_KEY, SECRET_KEY
-from image import Image
 from pods import Pods
 
 from cluster import is_whole, wait_for
@@ -29,11 +28,6 @@ KEYS = {
 VALUES = {"buckets": ["photos"]}
 ZONE = "topology.kubernetes.io/zone"
 MOVES_S = 600  # a hang, not a promise
-
-
-@pytest.fixture(scope="module")
-def image(tmp_path_factory):
-    return Image(tmp_path_factory.mktemp("image"))
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import shutil
 import pytest
 from compose import SECRETS, Project, config, resolved
 from console_client import Console
-from image import Image, version
+from image import version
 from s3_client import Client
 
 from cluster import LIMIT_S, wait_for
@@ -35,11 +35,6 @@ def test_services_are_confined(folder):
         assert service["stop_grace_period"] == "1m0s"
         if name != "proxy":
             assert (service["image"], service["pull_policy"]) == (f"hamster:{version()}", "never")
-
-
-@pytest.fixture(scope="module")
-def image(tmp_path_factory):
-    return Image(tmp_path_factory.mktemp("image"))
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ import uuid
 import pytest
 from compose import resolved
 from hamster_process import MORE_ENVIRONMENT
-from image import PACKAGING, Image, architecture, output, version
+from image import PACKAGING, architecture, output, version
 from licences import assert_licences_in
 
 from cluster import wait_for
@@ -17,11 +17,6 @@ pytestmark = [
     pytest.mark.full,
     pytest.mark.skipif(os.geteuid() != 0, reason="only root can unpack files of other users"),
 ]
-
-
-@pytest.fixture(scope="module")
-def image(tmp_path_factory):
-    return Image(tmp_path_factory.mktemp("image"))
 
 
 def test_it_has_one_program_and_is_not_root(image):

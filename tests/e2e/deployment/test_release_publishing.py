@@ -14,7 +14,7 @@ import yaml
 from hamster_process import ROOT, wait_for
 from image import PACKAGING, output
 from ports import free_port
-from test_signed_release import empty_release, keys, sign  # noqa: F401
+from release_signing import empty_release, sign
 
 ARCHITECTURES = ("amd64", "arm64")
 IMAGES = ("hamster", "hamster-dev")
@@ -23,7 +23,7 @@ USER, PASSWORD = "owner", "only-for-this-test"
 BCRYPT = "$2b$04$DGvBiSxPo2B4.pzDz2okYOmfztrnnGqNSvYCK6qVAafD/YB13E4h2"
 SITE = "https://pages.example.com/hamster"
 
-pytestmark = pytest.mark.full
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures("keys")]
 
 
 class Registry:

@@ -5,7 +5,6 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 from pathlib import Path
 
 import pytest
@@ -13,52 +12,22 @@ from chart import PROGRAMS, needs_helm
 from debian_machine import DebianMachine
 from hamster_process import ACCESS_KEY, BINARY, ROOT, SECRET_KEY
 from image import PACKAGING, architecture, output, version
+from release_signing import EXPIRED, OTHER, OURS, empty_release, sign
 
-OURS, OTHER, EXPIRED = "our-key", "other-key", "expired-key"
 OLDER = "0.19.0-1"
 REGISTRY = "registry.example.com/owner"
 SERVER = "127.0.0.1:8000"
 IN_RELEASE = "apt/dists/stable/InRelease"
 RELEASING = "internals/releasing.md"
 
-pytestmark = pytest.mark.full
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures("keys")]
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can make a machine of its own")
-
-
-@pytest.fixture(scope="module", autouse=True)
-def keys():
-    # Not under tmp_path, which can be too long for the agent's socket.
-    with tempfile.TemporaryDirectory() as home, pytest.MonkeyPatch.context() as patch:
-        patch.setenv("GNUPGHOME", home)
-        make = ["gpg", "--batch", "--passphrase", "", "--faked-system-time", "20250101T000000"]
-        for name, life in ((OURS, "never"), (OTHER, "never"), (EXPIRED, "1d")):
-            output(*make, "--quick-generate-key", name, "ed25519", "sign", life)
-        yield
-        output("gpgconf", "--kill", "gpg-agent")
 
 
 def commands(page, word):
     blocks = Path(ROOT, "docs", page).read_text().split("```")[1::2]
     (found,) = [block for block in blocks if word in block]
     return found.partition("\n")[2]
-
-
-def sign(dist, key=OURS):
-    output("env", f"SIGNING_KEY={key}", PACKAGING / "sign", dist)
-
-
-def empty_release(dist, number, text="empty"):
-    """Packages without files, for both architectures."""
-    dist.mkdir(exist_ok=True)
-    for arch in ("amd64", "arm64"):
-        with tempfile.TemporaryDirectory() as tree:
-            output("install", "-d", "-m", "755", tree, f"{tree}/DEBIAN")
-            Path(tree, "DEBIAN/control").write_text(
-                f"Package: hamster\nVersion: {number}\nArchitecture: {arch}\n"
-                f"Maintainer: test\nDescription: {text}\n"
-            )
-            output("dpkg-deb", "--build", tree, dist)
-    output("env", "-C", dist, "sh", "-ec", f"sha256sum hamster_{number}_*.deb > SHA256SUMS")
 
 
 def index_of(dist, arch):

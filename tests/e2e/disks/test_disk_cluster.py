@@ -4,9 +4,9 @@ import contextlib
 from pathlib import Path
 
 import pytest
+from earlier_releases import binary_of
 from hamster_process import DiskNode, Node, wait_for
-from test_disks import check, do, empty, fill, node_on
-from test_upgrade import binary_of
+from several_disks import check, do, empty, fill, node_on
 
 BEFORE_DISKS = "3eee90b"  # 0.15.0
 

@@ -11,6 +11,7 @@ import subprocess
 import threading
 
 import pytest
+from full_disks import reserve_of
 from own_disk import can_make_disks, own_disk
 
 from cluster import Cluster, Node, all_there, wait_for
@@ -68,13 +69,6 @@ def take_what_is_free(node, but=MIB):
             os.posix_fallocate(filler.fileno(), filler.tell(), free - but)
     finally:
         node.signal(signal.SIGCONT)
-
-
-def reserve_of(node):
-    try:
-        return os.stat(os.path.join(node.data_dir, "reserve")).st_blocks * 512
-    except FileNotFoundError:
-        return 0
 
 
 def has_whole_reserve(node):

@@ -16,7 +16,8 @@ from cluster import Cluster, Node, all_there, wait_for
 from hamster_process import DiskNode, Hamster
 from master_keys import allow_encrypt
 from s3_client import Client
-from test_restore import Bucket
+from full_disks import leave_free
+from versioned_buckets import Bucket
 
 MIB = 1 << 20
 
@@ -100,15 +101,6 @@ def test_a_protected_bucket_is_restored_and_its_junk_erased_on_a_full_disk(small
         again = os.urandom(8 * MIB)
         wait_for("space comes back", lambda: node.client(60).request("PUT", "/full/again", body=again)[0] == 200, 300)
         assert bucket.ask("GET", "good")[1] == good
-
-
-def leave_free(disk, size):
-    """Something else takes the space of the disk, but for so many bytes. Answers its file."""
-    space = os.statvfs(disk)
-    ballast = os.path.join(disk, "ballast")
-    with open(ballast, "wb") as file:
-        os.posix_fallocate(file.fileno(), 0, space.f_bavail * space.f_frsize - size)
-    return ballast
 
 
 def write_for(cluster, seconds):

@@ -16,7 +16,7 @@ from bodies import content
 from hamster_process import DiskNode, hamster, wait_for
 from master_keys import give_master_key
 from own_disk import can_make_disks, frozen, own_disk
-from test_disks import BODIES, check, do, empty, fill, node_on, wait_until
+from several_disks import BODIES, check, do, empty, fill, node_on, wait_until
 
 
 def upload_locked(node: DiskNode, path: str, parts: list[bytes]) -> None:

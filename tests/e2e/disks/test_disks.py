@@ -1,89 +1,23 @@
 """One node on several disks, as its operator meets it. Most disks here are directories."""
 
-import contextlib
 import json
 import os
 import shutil
 import socket
-import subprocess
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from bodies import content
-from hamster_process import BINARY, MORE_ENVIRONMENT, DiskNode, hamster, wait_for
+from hamster_process import BINARY, DiskNode, hamster, wait_for
 from own_disk import can_make_disks, frozen, own_disk
-from steady_load import PatientClient, SteadyClient
+from several_disks import check, do, empty, fill, node_on, refusal, under_load, wait_until
 
-BODIES = {f"/box/{n}-{size}": size for n in range(6) for size in (100, 200_000, 900_000)}
-
-
-@pytest.fixture(autouse=True)
-def quick_disks(monkeypatch: pytest.MonkeyPatch) -> None:
-    usual = MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"]
-    monkeypatch.setitem(MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", usual + ",retry=1s")
-
-
-def node_on(home: Path, count: int, name: str = "n1") -> DiskNode:
-    return DiskNode(home, name, [str(home / f"{name}-{n + 1}") for n in range(count)])
-
-
-def fill(node: DiskNode) -> None:
-    client = PatientClient([node], 0)
-    assert client.request("PUT", "/box")[0] in (200, 409)
-    for path, size in BODIES.items():
-        assert client.request("PUT", path, body=content(path, size))[0] == 200
-
-
-def check(node: DiskNode) -> None:
-    client = PatientClient([node], 0)
-    for path, size in BODIES.items():
-        status, _, body = client.request("GET", path)
-        assert (status, body == content(path, size)) == (200, True), (path, node.log())
-
-
-@contextlib.contextmanager
-def under_load(node: DiskNode) -> Iterator[None]:
-    client = SteadyClient([node], "box", 1)
-    client.start()
-    try:
-        yield
-    finally:
-        client.finish()
-    client.check_all(node)
-
-
-def empty(path: str) -> None:
-    """Also under a node that still writes there."""
-    wait_for(
-        f"{path} is empty",
-        lambda: subprocess.call(["find", path, "-mindepth", "1", "-delete"]) == 0,
-    )
-
-
-def do(node: DiskNode, *words: str) -> str:
-    run = node.verb(*words, limit_s=120)
-    assert run.returncode == 0, (run.stderr, run.stdout, node.log())
-    return run.stdout
-
-
-def wait_until(node: DiskNode, disk: str, field: str, *values: object) -> None:
-    wait_for(
-        lambda: f"{disk} has {field} in {values}: {node.disks()}\n{node.log()}",
-        lambda: node.disks().get(disk, {}).get(field) in values,
-    )
+pytestmark = pytest.mark.usefixtures("quick_disks")
 
 
 def takes_connections(node: DiskNode) -> bool:
     """Raises if not, also while its store moves."""
     socket.create_connection((node.host, node.port)).close()
     return True
-
-
-def refusal(node: DiskNode, *flags: str) -> str:
-    node.start(*flags, wait=False)
-    assert node.wait_end() == 1
-    return node.log()
 
 
 def test_minios_line_makes_one_node_whose_disks_can_change_places(tmp_path: Path) -> None:

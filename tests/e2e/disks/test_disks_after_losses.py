@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 from hamster_process import DiskNode, hamster, wait_for
+from several_disks import check, do, empty, fill, node_on, wait_until
 from steady_load import PatientClient
-from test_disks import check, do, empty, fill, node_on, wait_until
 
 
 @pytest.fixture

@@ -10,9 +10,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from earlier_releases import WITH_ROCKSDB_7, binary_of
 from faulty_disk import MIB, ClusterOnDisks, needs_faulty_disks
-from test_disk_filled import reserve_of
-from test_upgrade import WITH_ROCKSDB_7, binary_of
+from full_disks import reserve_of
 
 from cluster import BINARY, all_there, wait_for
 

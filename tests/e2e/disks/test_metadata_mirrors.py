@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 from hamster_process import wait_for
-from test_disks import check, do, fill, node_on
+from several_disks import check, do, fill, node_on
 
 # What a disk has only for itself. Any other name belongs in src/storage/disks/mirror/file_scope.cc.
 OWN = {"admin.sock", "damaged", "disk.label", "disk.probe", "lock", "reserve", "scrub", "shards"}

@@ -14,8 +14,7 @@ import pytest
 from faulty_disk import MIB, ClusterOnDisks, cut_power, needs_faulty_disks, run
 from hamster_process import MORE_ENVIRONMENT
 from ledger import Ledger
-from test_metadata_checkpoints import flip_tables
-from test_table_files import make_large
+from metadata_files import flip_tables, make_large
 
 from cluster import Node, wait_for
 

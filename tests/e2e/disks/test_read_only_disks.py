@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from hamster_process import DiskNode, wait_for
 from own_disk import can_make_disks, own_disk
-from test_disks import check, do, empty, fill, node_on, wait_until
+from several_disks import check, do, empty, fill, node_on, wait_until
 
 pytestmark = [
     pytest.mark.skipif(not can_make_disks(), reason="needs root and a loop device"),

@@ -5,12 +5,10 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from admin_callers import ACCOUNT, shared_with
 from faulty_disk import ClusterOnDisks, cut_power, needs_faulty_disks
 from paired_sites import client_at, said
-from test_admin_rights import ACCOUNT
-from test_careful_start import ACCEPT
-from test_disks import empty
-from test_namesakes import shared_with
+from several_disks import ACCEPT, empty
 
 from cluster import wait_for
 

@@ -1,7 +1,6 @@
 """With encryption on, no file of any node holds a readable piece of an object, also not after
 kills, copies, a change of profile and a wider cluster."""
 
-import base64
 import hashlib
 import os
 import re
@@ -11,6 +10,7 @@ from collections.abc import Iterator
 
 import pytest
 from bodies import Writer, fill, read_all
+from customer_keys import KEY, OWN_KEY, TakesKeys, own_key
 from every_kind import Upload, ask
 from master_keys import allow_encrypt
 
@@ -24,25 +24,7 @@ ENCRYPTED = (
     b"<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
     b"</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>"
 )
-KEY = b"k" * 32
 KEY_MD5 = hashlib.md5(KEY).digest()
-OWN_KEY = {
-    "x-amz-server-side-encryption-customer-algorithm": "AES256",
-    "x-amz-server-side-encryption-customer-key": base64.b64encode(KEY).decode(),
-    "x-amz-server-side-encryption-customer-key-md5": base64.b64encode(
-        hashlib.md5(KEY).digest()
-    ).decode(),
-}
-
-
-class TakesKeys(Cluster):
-    def found(self) -> Node:
-        return self.new_node().init().start("-allow-sse-c-http")
-
-
-def own_key(node: Node) -> dict[str, int]:
-    """As `kms key list -json` has it: the cluster's own one is the first."""
-    return node.json("kms", "key", "list")["keys"][0]
 
 
 def text(size: int, of: bytes = SECRET) -> bytes:

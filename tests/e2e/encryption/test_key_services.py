@@ -1,24 +1,15 @@
 """Master keys that are protected outside of the cluster: by a file, a program, Vault. Each takes
 over from the one before, and that one is not needed afterwards."""
 
-import json
-import os
 import resource
-import ssl
 import stat
-import subprocess
-import urllib.request
 from pathlib import Path
 
-import pytest
-from hamster_process import ROOT
-from ports import free_port
-from test_encryption import OWN_KEY
+from customer_keys import OWN_KEY
+from key_steps import BODY, get, put, restart
 
 from cluster import Cluster, Node, wait_for
 
-VAULT = Path(ROOT, "build/vault/bin/vault")
-BODY = b"a body that nobody reads without its key" * 100
 # Wraps by reversing the hex digits; it only has to give back what it got.
 PROGRAM = """#!/bin/sh
 case $1 in
@@ -32,20 +23,6 @@ def own_key(node: Node) -> dict[str, str | int | bool]:
     return node.json("kms", "key", "list")["keys"][0]
 
 
-def restart(node: Node, *flags: str) -> None:
-    assert node.stop() == 0
-    node.start(*flags)
-
-
-def put(node: Node, key: str) -> tuple[int, dict[str, str]]:
-    return node.client().request("PUT", f"/bodies/{key}", body=BODY)[:2]
-
-
-def get(node: Node, key: str) -> tuple[int, bytes]:
-    status, _, body = node.client().request("GET", f"/bodies/{key}")
-    return status, body
-
-
 def take_over(node: Node, new: list[str], old: str) -> None:
     """From the source `old` to that of the flags `new`, which then goes on alone."""
     restart(node, *new, "-old-master-key", old)
@@ -54,15 +31,6 @@ def take_over(node: Node, new: list[str], old: str) -> None:
     assert run.returncode == 0, run.stderr
     restart(node, *new)
     assert get(node, "first") == (200, BODY)
-
-
-@pytest.fixture
-def node(tmp_path):
-    cluster = Cluster(tmp_path, size=1)
-    try:
-        yield cluster.new_node().init()
-    finally:
-        cluster.close()
 
 
 def test_a_file_and_a_program(tmp_path, node):
@@ -144,61 +112,6 @@ def test_all_nodes_need_it_before_a_new_key(tmp_path):
         assert put(last, "first")[0] == 200
         for one in cluster.nodes:
             assert get(one, "first") == (200, BODY)
-
-
-class RealVault:
-    def __init__(self, home: Path):
-        self.ca = home / "vault-ca.pem"
-        self.address = f"127.0.0.1:{free_port()}"
-        self.key_url = f"https://{self.address}/transit/hamster"
-
-    def ask(self, path: str, body: dict) -> dict:
-        request = urllib.request.Request(
-            f"https://{self.address}/v1/{path}",
-            json.dumps(body).encode(),
-            {"X-Vault-Token": "a-token-of-the-test"},
-        )
-        trusted = ssl.create_default_context(cafile=self.ca)
-        with urllib.request.urlopen(request, context=trusted, timeout=30) as answer:
-            return json.loads(answer.read() or "{}")
-
-    def has_mounted_transit(self) -> bool:
-        try:
-            self.ask("sys/mounts/transit", {"type": "transit"})
-        except OSError:
-            return False
-        return True
-
-
-@pytest.fixture
-def real_vault(tmp_path, monkeypatch):
-    if not VAULT.exists():
-        pytest.skip("Vault is not installed: `make setup` does it with micromamba")
-    vault = RealVault(tmp_path)
-    monkeypatch.setenv("VAULT_TOKEN", "a-token-of-the-test")
-    monkeypatch.setenv("VAULT_CACERT", str(vault.ca))
-    with open(tmp_path / "vault.log", "wb") as log:
-        process = subprocess.Popen(
-            [
-                VAULT,
-                "server",
-                "-dev-tls",
-                f"-dev-tls-cert-dir={tmp_path}",
-                "-dev-no-store-token",
-                "-dev-root-token-id=a-token-of-the-test",
-                f"-dev-listen-address={vault.address}",
-            ],
-            stdout=log,
-            stderr=log,
-            env={**os.environ, "HOME": str(tmp_path)},
-        )
-    try:
-        wait_for("Vault", vault.has_mounted_transit)
-        vault.ask("transit/keys/hamster", {})
-        yield vault
-    finally:
-        process.terminate()
-        process.wait()
 
 
 def test_vault(node, real_vault, monkeypatch):

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from hamster_process import wait_for
 from master_keys import key_file
-from test_minio_variables import KMS_KEY, Server
+from minio_style_server import KMS_KEY, Server
 
 
 def alarms_of(node):

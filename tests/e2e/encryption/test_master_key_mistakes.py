@@ -4,31 +4,15 @@ not have."""
 import shutil
 import signal
 
+from key_steps import BODY, SSE, get, is_ready, make_bucket, metric, put, restart, wait_for_status
 from master_keys import give_master_key, key_file
 from s3_client import Client
 from stand_ins import Vault
-from test_key_services import BODY, get, node, put, restart  # noqa: F401
-from test_vault_life import metric
 
 from cluster import Cluster, Node, wait_for
 
 DIFFER = "the nodes have different master keys"
 CLEAR = "stores new objects unencrypted"
-SSE = "x-amz-server-side-encryption"
-
-
-def is_ready(one: Node) -> bool:
-    return one.client().request("GET", "/-/ready")[0] == 200
-
-
-def make_bucket(one: Node) -> None:
-    wait_for("a bucket", lambda: one.client().request("PUT", "/bodies")[0] == 200)
-
-
-def wait_for_status(one: Node, text: str) -> None:
-    wait_for(
-        lambda: f"{text} in\n{one.verb('status').stdout}", lambda: text in one.verb("status").stdout
-    )
 
 
 def wait_for_metric(nodes: list[Node], name: str, value: int) -> None:
@@ -99,7 +83,7 @@ def test_a_node_without_the_key_counts_as_down(tmp_path):
         cluster.close()
 
 
-def test_a_lost_master_key(tmp_path, node):  # noqa: F811
+def test_a_lost_master_key(tmp_path, node):
     old, new = key_file(tmp_path, "old"), key_file(tmp_path, "new")
     node.start("-master-key-file", old)
     make_bucket(node)
@@ -139,7 +123,7 @@ def test_a_lost_master_key(tmp_path, node):  # noqa: F811
     wait_for_metric([node], "hamster_master_key_locked", 0)
 
 
-def test_what_a_data_directory_gives_without_the_master_key(tmp_path, node):  # noqa: F811
+def test_what_a_data_directory_gives_without_the_master_key(tmp_path, node):
     """The table in docs/guides/encryption.md."""
     node.start()
     make_bucket(node)
@@ -173,7 +157,7 @@ def test_what_a_data_directory_gives_without_the_master_key(tmp_path, node):  # 
         copy.close()
 
 
-def test_sighup_without_tls_claims_nothing(node):  # noqa: F811
+def test_sighup_without_tls_claims_nothing(node):
     node.start().signal(signal.SIGHUP)
     wait_for("the log", lambda: "no file to read again" in node.log())
     assert "TLS certificate" not in node.log()

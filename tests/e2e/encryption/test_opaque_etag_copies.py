@@ -7,8 +7,8 @@ import pytest
 from backup_command import NAME, Place, back_up, done
 from other_stores import MINIO, OtherStore, minio, start_minio
 from paired_sites import pair_sites, wait_site
-from test_replication import Site
-from test_replication_stores import linked_to
+from replica_checks import linked_to
+from replicas import Site
 
 NAMED = {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "key"}
 OWN = {"SSECustomerAlgorithm": "AES256", "SSECustomerKey": "k" * 32}

@@ -15,7 +15,6 @@ from pathlib import Path
 
 import pytest
 from stand_ins import Provider, Proxy, Vault, certificate, serve_names
-from test_key_services import node  # noqa: F401
 
 from cluster import hamster, wait_for
 
@@ -64,7 +63,7 @@ def complaint_about(vault: Vault, home: Path) -> str:
     return "" if run.returncode == 0 else run.stderr
 
 
-def has_keys_of(provider: Provider, node) -> bool:  # noqa: F811
+def has_keys_of(provider: Provider, node) -> bool:
     form = {
         "Action": "AssumeRoleWithWebIdentity",
         "Version": "2011-06-15",
@@ -79,7 +78,7 @@ def has_keys_of(provider: Provider, node) -> bool:  # noqa: F811
 
 
 @apart
-def test_a_busy_node_finds_a_provider_at_its_last_address(tmp_path, node):  # noqa: F811
+def test_a_busy_node_finds_a_provider_at_its_last_address(tmp_path, node):
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     own_names(tmp_path, ["127.0.0.2", "127.0.0.3", "127.0.0.1"])

@@ -5,9 +5,9 @@ import shutil
 from pathlib import Path
 
 import pytest
+from key_steps import is_sealed, status_for
 from master_keys import ca_of, give_master_key, wait_rotated
-from test_recovery_keeps_shards import fill, lose_metadata, recovered
-from test_stolen_disk import is_sealed, status_for
+from recovery_steps import fill, lose_metadata, recovered
 
 from cluster import Cluster, Node, all_there, wait_for
 

@@ -7,13 +7,13 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from admin_api import ask as ask_admin
+from customer_keys import own_key
 from every_kind import EveryKind, Headers, ask
 from hamster_process import Hamster, environment
+from metadata_files import damage_log, flip_tables
 from s3_client import Client
 from steady_load import SteadyClient
-from test_encryption import own_key
-from test_metadata_checkpoints import damage_log, flip_tables
-from test_openapi import ask as ask_admin
 
 from cluster import Cluster, Node, wait_for
 

@@ -9,28 +9,27 @@ import shutil
 from pathlib import Path
 
 import pytest
+from earlier_releases import LAST_RELEASE, LEVEL, Upgrade, binary_of, hold_level, wait_level
+from key_steps import (
+    BODY,
+    SSE,
+    get,
+    is_ready,
+    is_sealed,
+    make_bucket,
+    put,
+    restart,
+    status_for,
+    wait_for_status,
+)
 from master_keys import ca_of, key_file, wait_rotated
 from paired_sites import pair_sites, wait_site
-from s3_client import Client
 from stand_ins import Vault
-from test_key_mistakes import SSE, is_ready, make_bucket, wait_for_status
-from test_key_services import BODY, get, node, put, restart  # noqa: F401
-from test_upgrade import LAST_RELEASE, LEVEL, Upgrade, binary_of, hold_level, wait_level
 
 from cluster import BINARY, Cluster, Node, environment, wait_for
 
 LOCKED = {"x-amz-bucket-object-lock-enabled": "true"}
 REMOTE_SECRET = "the-secret-key-of-a-remote"
-
-
-def status_for(one, user):
-    client = Client(one.port, user["access_key_id"], user["secret_access_key"])
-    return client.request("GET", "/")[0]
-
-
-def is_sealed(one):
-    files = [Path(one.data_dir, name).read_bytes() for name in ("cluster.secret", "node.key")]
-    return all(b"SEALED FILE" in text and b"PRIVATE KEY" not in text for text in files)
 
 
 def rotate_key(one, *flags):
@@ -223,7 +222,7 @@ def test_a_cluster_whose_master_key_is_lost(tmp_path):
         assert is_sealed(cluster.grow(*new))
 
 
-def test_while_the_key_service_is_down(tmp_path, node, monkeypatch):  # noqa: F811
+def test_while_the_key_service_is_down(tmp_path, node, monkeypatch):
     monkeypatch.setenv("VAULT_TOKEN", "token")
     with Vault() as vault:
         make_bucket(node.start())

@@ -1,10 +1,9 @@
 """What happens to Vault over the years: its tokens end, and it is replaced by another one."""
 
 import json
-import urllib.request
 
+from key_steps import BODY, get, metric, put, restart
 from stand_ins import Vault, certificate
-from test_key_services import BODY, get, node, put, real_vault, restart  # noqa: F401
 
 from cluster import Cluster, Node, wait_for
 
@@ -13,13 +12,7 @@ def alarm(one: Node) -> str:
     return wait_for("the members", one.members)[one.name]["key_alarm"]
 
 
-def metric(one: Node, name: str) -> int:
-    with urllib.request.urlopen(f"http://127.0.0.1:{one.admin_port}/metrics") as answer:
-        lines = answer.read().decode().splitlines()
-    return next(int(line.split()[1]) for line in lines if line.startswith(name + " "))
-
-
-def test_real_tokens(tmp_path, node, real_vault, monkeypatch):  # noqa: F811
+def test_real_tokens(tmp_path, node, real_vault, monkeypatch):
     rights = 'path "transit/+/hamster" { capabilities = ["update"] }'
     real_vault.ask("sys/policies/acl/hamster", {"policy": rights})
     file, audit = tmp_path / "token", tmp_path / "vault-audit"
@@ -71,7 +64,7 @@ def test_real_tokens(tmp_path, node, real_vault, monkeypatch):  # noqa: F811
     expect("cannot be renewed beyond that. Restart the node with a new token in VAULT_TOKEN")
 
 
-def test_a_sealed_vault_is_an_alarm(node, monkeypatch):  # noqa: F811
+def test_a_sealed_vault_is_an_alarm(node, monkeypatch):
     monkeypatch.setenv("VAULT_TOKEN", "token")
     with Vault() as vault:
         vault.facts = {"ttl": 5, "renewable": True}  # so the node looks every second
@@ -82,7 +75,7 @@ def test_a_sealed_vault_is_an_alarm(node, monkeypatch):  # noqa: F811
         wait_for("its end", lambda: alarm(node) == "")
 
 
-def test_the_alarm_of_the_old_vault_names_its_variable(node, monkeypatch):  # noqa: F811
+def test_the_alarm_of_the_old_vault_names_its_variable(node, monkeypatch):
     monkeypatch.setenv("VAULT_TOKEN", "new")
     with Vault("old") as old, Vault("new") as new:
         monkeypatch.setenv("OLD_VAULT_TOKEN", "ended")
@@ -90,7 +83,7 @@ def test_the_alarm_of_the_old_vault_names_its_variable(node, monkeypatch):  # no
         assert wait_for("the alarm", lambda: alarm(node)).endswith(" in OLD_VAULT_TOKEN")
 
 
-def test_a_token_goes_only_to_its_own_server(node, monkeypatch):  # noqa: F811
+def test_a_token_goes_only_to_its_own_server(node, monkeypatch):
     monkeypatch.setenv("VAULT_TOKEN", "new")
     with Vault("old") as old, Vault("new") as new:
         flags = ["-master-key-vault", new.key_url, "-old-master-key"]

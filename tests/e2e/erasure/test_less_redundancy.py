@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from hamster_process import wait_for
-from test_disks import check, fill, node_on
+from several_disks import check, fill, node_on
 
 
 def test_mirrors_stay_while_older_objects_need_them(tmp_path: Path) -> None:

@@ -14,16 +14,10 @@ from console_client import Console
 from hamster_process import ACCESS_KEY, SECRET_KEY, wait_for
 from import_command import findings_of, importing, is_complete_only_with, job_of, s3_of
 from other_stores import put_in_parts
-from store_front import document, fronted_node
+from store_front import document
 
 FILES = {"Bucket": "files"}
 A = FILES | {"Key": "a"}
-
-
-@pytest.fixture(name="old")
-def old_store():
-    with fronted_node() as front:
-        yield front
 
 
 def read(node, **at):

@@ -8,16 +8,9 @@ import pytest
 from botocore.exceptions import ClientError
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
 from import_command import findings_of, importing, is_complete_only_with, job_of, s3_of
-from store_front import fronted_node
-from test_mc_admin_users import Person
+from minio_admin import Person
 
 MIRROR = "-mirror", "-force"
-
-
-@pytest.fixture(name="old")
-def old_store():
-    with fronted_node() as front:
-        yield front
 
 
 def reading(resource, **more):

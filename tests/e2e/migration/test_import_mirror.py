@@ -11,18 +11,12 @@ from hamster_process import ACCESS_KEY, SECRET_KEY, START_LIMIT_S, Hamster, wait
 from import_command import findings_of, importing, is_complete_only_with, job_of, s3_of
 from other_stores import put_in_parts, versions_in
 from paired_sites import client_at, paired_sites, versioned_bucket
-from store_front import document, fronted_node
+from store_front import document
 
 MIRROR = "-mirror", "-force"
 FETCH_BACK = "-bucket", "files", "-fetch-back"
 PAIR = {"access_key_id": ACCESS_KEY, "secret_access_key": SECRET_KEY}
 FILES = {"Bucket": "files"}
-
-
-@pytest.fixture(name="old")
-def old_store():
-    with fronted_node() as front:
-        yield front
 
 
 def keys_at(node):

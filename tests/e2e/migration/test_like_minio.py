@@ -1,28 +1,18 @@
 """What tools that were made for MinIO meet: its paths, its command line, its directories."""
 
-import http.client
 import json
 import os
 import subprocess
 
 import pytest
 from hamster_process import BINARY, environment
+from minio_style_server import ask
 from ports import free_port
 from s3_client import Client
 
 from cluster import Cluster, hamster, wait_for
 
 PROBES = ["live", "ready", "cluster", "cluster/read"]
-
-
-def ask(port, path, method="GET", **headers):
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
-    try:
-        connection.request(method, path, headers=headers)
-        answer = connection.getresponse()
-        return answer.status, answer.headers, answer.read()
-    finally:
-        connection.close()
 
 
 def status_of(node, probe, method="GET"):

@@ -11,9 +11,9 @@ from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
 from import_command import findings_of, importing, job_of
+from minio_admin import Person
 from other_stores import minio
 from paired_sites import client_at, pair_sites, paired_sites, said, versioned_bucket, wait_site
-from test_mc_admin_users import Person
 
 LIKE_MINIO = {
     "cors-origins": "*",

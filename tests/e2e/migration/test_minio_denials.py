@@ -6,12 +6,7 @@ import pytest
 from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import ACCESS_KEY
-from test_mc_admin_users import Person, document, in_days, refused, root_of, rule, status_of
-
-
-@pytest.fixture(scope="module")
-def root(hamster):
-    return root_of(hamster)
+from minio_admin import Person, document, in_days, refused, rule, status_of
 
 
 def session_with(person, policy):

@@ -6,7 +6,7 @@ import subprocess
 import pytest
 from import_command import importing, job_of
 from other_stores import put_in_parts, versions_in
-from test_replication import Site, connect
+from replicas import Site, connect
 
 from cluster import wait_for
 

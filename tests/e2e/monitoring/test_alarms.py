@@ -4,17 +4,14 @@ import json
 import os
 import re
 import subprocess
-import urllib.request
 from pathlib import Path
 
 import pytest
+from alarm_checks import check, series, standing, wait_for_check
 
 from cluster import Cluster, wait_for
 
 ROOT = Path(__file__).parents[3]
-SERIES = re.compile(
-    r'^hamster_alarm\{name="(\w+)",severity="(\w+)",subject="(\w*)"\} (\d+)$', re.MULTILINE
-)
 
 
 @pytest.fixture
@@ -26,30 +23,6 @@ def home(tmp_path):
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=2g", "tmpfs", tmp_path], check=True)
     yield tmp_path
     subprocess.run(["umount", "-l", tmp_path], check=True)
-
-
-def series(node):
-    url = f"http://127.0.0.1:{node.admin_port}/metrics"
-    with urllib.request.urlopen(url, timeout=60) as answer:
-        return SERIES.findall(answer.read().decode())
-
-
-def standing(node):
-    return {(name, subject) for name, _, subject, value in series(node) if value != "0"}
-
-
-def check(node, *flags):
-    run = node.verb("status", "-check", *flags)
-    assert run.stderr == ""
-    return run.returncode, run.stdout
-
-
-def wait_for_check(node, code, words):
-    def says_it():
-        found = check(node)
-        return found[0] == code and words in found[1] and found[1]
-
-    return wait_for(lambda: f"{code} and {words}, not {check(node)}", says_it)
 
 
 @pytest.mark.long

@@ -10,6 +10,7 @@ from pathlib import Path
 import audit_files
 import boto3
 import pytest
+from audit_downloads import download, findings, names_in, verify
 from hamster_process import (
     ACCESS_KEY,
     BINARY,
@@ -93,28 +94,6 @@ def caught_up(node):
         return now if now["waiting"] == 0 and not now["error"] else None
 
     return wait_for(lambda: export(node), state)
-
-
-def names_in(s3, part=""):
-    listed = s3.list_objects_v2(Bucket="audit-log").get("Contents", [])
-    return [one["Key"] for one in listed if one["Key"].endswith(".jsonl") and part in one["Key"]]
-
-
-def download(s3, folder):
-    for name in names_in(s3):
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (folder / name).write_bytes(s3.get_object(Bucket="audit-log", Key=name)["Body"].read())
-    return sorted(folder.rglob("*.jsonl"))
-
-
-def verify(*words):
-    done = typed("audit", "verify", *words, "-json")
-    return done.returncode, json.loads(done.stdout)
-
-
-def findings(*words):
-    code, verdict = verify(*words)
-    return code, [(one["kind"], one["sequence"]) for one in verdict["findings"]]
 
 
 def proven(s3, folder, key):

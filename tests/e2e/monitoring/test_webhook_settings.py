@@ -3,16 +3,10 @@
 import pytest
 from botocore.exceptions import ClientError
 from declaring import applied, refused
-from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster
+from hamster_process import ACCESS_KEY, SECRET_KEY
 from paired_sites import client_at, said, versioned_bucket
 
 NOBODY = "http://127.0.0.1:1"
-
-
-@pytest.fixture(scope="module")
-def node():
-    with Hamster() as one:
-        yield one
 
 
 def subscribe(s3, bucket, event="s3:ObjectCreated:*"):

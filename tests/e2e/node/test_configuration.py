@@ -1,67 +1,26 @@
 """A node takes its settings from variables and a file; `health` finds it from the same ones."""
 
-import contextlib
 import json
 import os
 import re
 import signal
 import socket
-import subprocess
-from pathlib import Path
 
 import pytest
-from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, environment
+from configured_nodes import NO_ROOT, local, serving, status_of, typed
+from hamster_process import ACCESS_KEY, SECRET_KEY
 from ports import free_port
-from s3_client import Client
 from stand_ins import certificate
 
 from cluster import CLI_LIMIT_S, wait_for
 
-NO_ROOT = {"HAMSTER_ACCESS_KEY_ID": "", "HAMSTER_SECRET_ACCESS_KEY": ""}
 PATIENT = ["-timeout", f"{CLI_LIMIT_S}s"]
-
-
-def variables(more):
-    return environment() | {name: str(value) for name, value in more.items()}
-
-
-def typed(*words, before=(), **more):
-    return subprocess.run(
-        [*before, BINARY, *map(str, words)],
-        env=variables(more),
-        capture_output=True,
-        text=True,
-        timeout=2 * CLI_LIMIT_S,
-        check=False,
-    )
 
 
 def done(*words, **more):
     run = typed(*words, **more)
     assert run.returncode == 0, run
     return run.stdout
-
-
-def local():
-    return f"127.0.0.1:{free_port()}"
-
-
-@contextlib.contextmanager
-def serving(log: Path, *words, until=" ready: ", **more):
-    with log.open("wb") as file:
-        command = [BINARY, "serve", *map(str, words)]
-        process = subprocess.Popen(command, env=variables(more), stdout=file, stderr=file)
-    try:
-        wait_for(log.read_text, lambda: process.poll() is not None or until in log.read_text())
-        assert process.poll() is None, log.read_text()
-        yield process
-    finally:
-        process.kill()
-        process.wait()
-
-
-def status_of(port, *pair):
-    return Client(port, *pair).request("GET", "/")[0]
 
 
 def test_a_file_from_windows_is_enough_for_all_commands(tmp_path):

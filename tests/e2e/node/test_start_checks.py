@@ -9,16 +9,15 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from configured_nodes import NO_ROOT, local, serving, status_of, typed, variables
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Node, wait_for
 from ports import free_port
 from s3_client import Client
+from several_disks import ACCEPT, check, do, empty, fill, node_on
 from stand_ins import certificate
-from test_configuration import NO_ROOT, local, serving, status_of, typed, variables
-from test_disks import check, do, empty, fill, node_on
 
 mounts = pytest.mark.skipif(os.geteuid() != 0, reason="it mounts")
 UNMOUNTED = "is in /etc/fstab, but is not mounted"
-ACCEPT = "-accept-lost-segments"
 
 
 def apart(script):

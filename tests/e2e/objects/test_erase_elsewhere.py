@@ -2,7 +2,7 @@
 
 from backup_command import NAME, Place, back_up
 from paired_sites import pair_sites, wait_site
-from test_replication import Site
+from replicas import Site
 
 
 def put_and_erase(site, key, meanwhile, flag="-key", code=4):

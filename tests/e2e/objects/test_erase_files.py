@@ -4,7 +4,7 @@ import os
 import pathlib
 
 import pytest
-from test_restore import Bucket
+from versioned_buckets import Bucket
 
 from cluster import Cluster, wait_for
 

@@ -6,7 +6,7 @@ import re
 
 import pytest
 from hamster_process import Hamster
-from test_restore import Bucket, md5_of
+from versioned_buckets import Bucket, md5_of, protected
 
 from cluster import hamster, wait_for
 
@@ -18,12 +18,6 @@ def node():
     """Its days are real ones, so nothing leaves a window during a test."""
     with Hamster() as one:
         yield one
-
-
-def protected(node, name, days=30):
-    bucket = Bucket(node, name, versioning=None)
-    node.json("protect", name, "-days", days)
-    return bucket
 
 
 def said(node, line, code=0):

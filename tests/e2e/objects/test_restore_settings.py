@@ -13,8 +13,7 @@ import urllib.request
 import pytest
 from console_client import Console
 from hamster_process import Hamster, environment
-from test_protect import protected
-from test_restore import Bucket, md5_of
+from versioned_buckets import Bucket, md5_of, protected
 
 PUBLIC = {"x-amz-acl": "public-read"}
 LONG_AGO = "<Date>2020-01-01T00:00:00Z</Date>"

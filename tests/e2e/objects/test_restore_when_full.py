@@ -7,10 +7,10 @@ import json
 import os
 
 import pytest
+from full_disks import leave_free
 from hamster_process import MORE_ENVIRONMENT, DiskNode, Hamster
 from own_disk import can_make_disks, own_disk
-from test_disk_full import leave_free
-from test_restore import Bucket, md5_of
+from versioned_buckets import Bucket, md5_of
 
 from cluster import wait_for
 

@@ -9,31 +9,18 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from audit_downloads import download, findings
 from botocore.exceptions import ClientError
 from console_client import Console
+from data_copies import copy_of
 from hamster_process import ACCESS_KEY, MORE_ENVIRONMENT, SECRET_KEY
 from marks import only_full
 from paired_sites import client_at, pair_sites, site_call, verify_after_rollback, wait_site
+from replicas import ROOT_PAIR, Site, connect
 from s3_client import Client
-from test_audit_export import download, findings
-from test_replication import ROOT_PAIR, Site, connect
 from webhook_receiver import Receiver
 
 from cluster import Cluster, Node, all_there, hamster, wait_for
-
-TOOLS = {
-    "cp": 'cp -a "$1" "$2"',
-    "tar": 'mkdir "$2" && tar -C "$1" --xattrs -Scf - . | tar -C "$2" --xattrs -xf -',
-    "restic": 'export RESTIC_PASSWORD=x RESTIC_REPOSITORY="$2.repo" RESTIC_CACHE_DIR="$2.cache" && '
-    'cd "$1" && restic init && restic backup . && restic restore latest --target "$2"',
-    # As a clone of the volume: nothing in it tells.
-    "blocks": 'cp -a "$1" "$2" && rm "$2/disk.birth"',
-}
-
-
-def copy_of(node, to, tool="cp"):
-    subprocess.run(["sh", "-c", TOOLS[tool], "sh", node.data_dir, to], check=True)
-    return str(to)
 
 
 def move(node):

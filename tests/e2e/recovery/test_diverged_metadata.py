@@ -11,15 +11,17 @@ from pathlib import Path
 import pytest
 from bodies import content
 from botocore.exceptions import ClientError
+from clocks import AHEAD_S, WRONG, restart
 from marks import only_full
 from paired_sites import client_at
+from recovery_steps import fill, recovered
 from s3_client import OffClient
-from test_dates import AHEAD_S, WRONG, restart
-from test_disks import do, node_on, quick_disks  # noqa: F401
-from test_recovery_keeps_shards import fill, recovered
-from test_site_identities import works
+from several_disks import do, node_on
+from site_steps import works
 
 from cluster import Cluster, all_there, wait_for
+
+pytestmark = pytest.mark.usefixtures("quick_disks")
 
 
 def alarm(node):

@@ -4,14 +4,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from hamster_process import DiskNode, hamster, wait_for
-from test_disks import check, do, fill, node_on, refusal
-
-
-def lose_store(node: DiskNode) -> None:
-    for path in node.paths:
-        for store in Path(path).glob("meta/store*"):
-            shutil.rmtree(store)
+from hamster_process import hamster, wait_for
+from several_disks import check, do, fill, lose_store, node_on, refusal
 
 
 @pytest.mark.full

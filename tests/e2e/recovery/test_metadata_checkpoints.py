@@ -1,7 +1,6 @@
 """A node alone whose metadata is damaged on the disk: nothing that was acknowledged is lost while a
 checkpoint and the log are good, and `hamster recover` restores what is left when they are not."""
 
-import glob
 import json
 import os
 import shutil
@@ -10,6 +9,7 @@ import subprocess
 
 import pytest
 from hamster_process import Hamster
+from metadata_files import checkpoints, damage_log, flip, flip_tables, tables
 from s3_client import Client
 
 from cluster import Cluster, hamster
@@ -45,40 +45,6 @@ def all_are_there(node, paths):
         status, _, got = client.request("GET", path)
         assert (status, got) == (200, body_of(path)), path
     client.close()
-
-
-def tables(node):
-    """The tables of the metadata store in use."""
-    found = glob.glob(os.path.join(node.data_dir, "meta", "store*", "*.sst"))
-    assert found
-    return found
-
-
-def checkpoints(node):
-    return sorted(glob.glob(os.path.join(node.data_dir, "checkpoints", "*.checkpoint")))
-
-
-def flip(path, offset=None):
-    """Some bytes, in the middle unless said otherwise."""
-    with open(path, "r+b") as file:
-        offset = os.path.getsize(path) // 2 if offset is None else offset
-        file.seek(offset)
-        before = file.read(8)
-        file.seek(offset)
-        file.write(bytes(byte ^ 0xFF for byte in before))
-
-
-def flip_tables(node):
-    paths = tables(node)
-    for path in paths:
-        flip(path)
-    return paths
-
-
-def damage_log(node):
-    """The header of each file, without which nothing in it can be read."""
-    for path in glob.glob(os.path.join(node.data_dir, "meta", "log", "*.wal")):
-        flip(path, 0)
 
 
 @pytest.fixture

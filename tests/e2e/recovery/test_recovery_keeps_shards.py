@@ -1,54 +1,14 @@
 """After `hamster recover`, every node that still has shards comes back with them."""
 
 import os
-import random
-import shutil
-import subprocess
 import tempfile
 from pathlib import Path
 
 import pytest
-from hamster_process import BINARY, environment
 from protobuf_fields import fields_of
+from recovery_steps import NOBODY, fill, lose_metadata, recover, recovered
 
 from cluster import Cluster, all_there, hamster, wait_for
-
-NOBODY = 65534
-
-
-def fill(node, prefix="k", count=12):
-    """{path: body}: small objects, which are copies, and large ones, which are erasure coded."""
-    client = node.client(30)
-    assert client.request("PUT", "/bucket")[0] in (200, 409)
-    stored = {}
-    for n in range(count):
-        path = f"/bucket/{prefix}{n}"
-        stored[path] = random.Random(path).randbytes(200_000 if n % 2 else 2000)
-        assert client.request("PUT", path, body=stored[path])[0] == 200
-    return stored
-
-
-def recover(node, *flags, answer=""):
-    return subprocess.run(
-        [BINARY, "recover", "-data-dir", node.data_dir, *flags],
-        env=environment(),
-        input=answer,
-        capture_output=True,
-        text=True,
-        timeout=60,
-        check=False,
-    )
-
-
-def recovered(node, *flags):
-    run = recover(node, *flags, "-force")
-    assert run.returncode == 0, run
-    return run.stderr
-
-
-def lose_metadata(node):
-    shutil.rmtree(Path(node.data_dir, "meta"))
-    shutil.rmtree(Path(node.data_dir, "checkpoints"), ignore_errors=True)
 
 
 def notes(node):

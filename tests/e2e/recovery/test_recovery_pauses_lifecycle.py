@@ -2,7 +2,7 @@
 
 import pytest
 from paired_sites import client_at
-from test_recovery_keeps_shards import lose_metadata, recovered
+from recovery_steps import lose_metadata, recovered
 
 from cluster import Cluster, wait_for
 

@@ -5,7 +5,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from test_replication import LATER, ROOT_PAIR, Site, connect, sites  # noqa: F401
+from replicas import LATER, ROOT_PAIR, Site, connect
 
 from cluster import wait_for
 
@@ -30,7 +30,7 @@ def spoil(site):
     return good, date
 
 
-def test_a_replica_is_restored_by_the_date_that_the_audit_log_shows(sites):  # noqa: F811
+def test_a_replica_is_restored_by_the_date_that_the_audit_log_shows(sites):
     first, second = sites
     good, date = spoil(first)
     connect(first, second)
@@ -51,7 +51,7 @@ def test_imported_history_is_older_than_its_bucket():
         assert served(store) == b"good"
 
 
-def test_a_purged_version_that_has_come_back_is_restored(sites):  # noqa: F811
+def test_a_purged_version_that_has_come_back_is_restored(sites):
     first, second = sites
     connect(first, second)
     good, date = spoil(first)
@@ -72,7 +72,7 @@ def recover(first, tmp_path):
 
 
 @pytest.mark.full
-def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):  # noqa: F811
+def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):
     first, second = sites
     connect(first, second)
     second.accept("-unlocks")
@@ -95,7 +95,7 @@ def test_a_recovery_lifts_no_lock_at_the_second_site(sites, tmp_path):  # noqa: 
 
 
 @pytest.mark.full
-def test_a_recovery_repeats_no_shortening_that_was_overtaken(sites, tmp_path):  # noqa: F811
+def test_a_recovery_repeats_no_shortening_that_was_overtaken(sites, tmp_path):
     first, second = sites
 
     def retain(year):
@@ -119,7 +119,7 @@ def test_a_recovery_repeats_no_shortening_that_was_overtaken(sites, tmp_path):  
     assert second.head("k")["ObjectLockRetainUntilDate"].year == 2080
 
 
-def test_a_hold_that_a_recovery_has_lost_is_fetched_back(sites, tmp_path):  # noqa: F811
+def test_a_hold_that_a_recovery_has_lost_is_fetched_back(sites, tmp_path):
     first, second = sites
     first.put("k")
     first.run(f"backup-metadata {tmp_path}/backup")

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 from marks import only_full
-from test_disks import check, do, node_on
-from test_disks import fill as fill_box
-from test_recovery_keeps_shards import fill
+from recovery_steps import fill
+from several_disks import check, do, node_on
+from several_disks import fill as fill_box
 
 from cluster import all_there, wait_for
 

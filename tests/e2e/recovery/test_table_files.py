@@ -2,7 +2,6 @@
 
 import os
 import re
-import secrets
 import shutil
 import subprocess
 import tempfile
@@ -10,33 +9,11 @@ from pathlib import Path
 
 import pytest
 from hamster_process import wait_for
-from test_disks import check, do, fill, node_on, under_load
-from test_lost_store import lose_store
-from test_metadata_checkpoints import checkpoints, damage_log, flip
-from test_recovery_keeps_shards import NOBODY
+from metadata_files import checkpoints, damage_log, flip, make_large, tables_of
+from recovery_steps import NOBODY
+from several_disks import check, do, fill, lose_store, node_on, under_load
 
 from cluster import hamster
-
-TABLES_FROM_BYTES = 16 << 20
-
-
-def make_large(node):
-    """Long keys and metadata that cannot be compressed. The restart writes the tables."""
-    client = node.client(30)
-    assert client.request("PUT", "/large")[0] == 200
-    for _ in range(4000):
-        headers = {"x-amz-meta-x": secrets.token_urlsafe(1500)}
-        path = "/large/" + secrets.token_urlsafe(760)
-        assert client.request("PUT", path, headers=headers)[0] == 200
-    client.close()
-    assert node.stop() == 0
-    assert sum(table.stat().st_size for table in tables_of(node)) > TABLES_FROM_BYTES
-    node.start()
-
-
-def tables_of(node, pattern="meta/store*/*.sst"):
-    """The largest first."""
-    return sorted(Path(node.data_dir).glob(pattern), key=lambda path: -path.stat().st_size)
 
 
 @pytest.fixture

@@ -1,6 +1,5 @@
 """Exit 0 of `verify`, and "up to date", mean that clients get the same at both sites."""
 
-import json
 import os
 import shutil
 from pathlib import Path
@@ -8,17 +7,18 @@ from pathlib import Path
 import pytest
 from other_stores import put_in_parts
 from paired_sites import pair_sites, wait_site
+from replica_checks import (
+    KEY,
+    PUBLIC,
+    TEAM,
+    check_that_recovered_tags_stay_here,
+    lose_segments,
+    tags,
+)
+from replicas import LATER, Site, connect
 from store_front import fronted_node
-from test_replication import LATER, Site, connect
 
 from cluster import wait_for
-
-KEY = {"Bucket": "data", "Key": "k"}
-TEAM = {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "team"}
-READ = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject"}
-PUBLIC = json.dumps(
-    {"Version": "2012-10-17", "Statement": [READ | {"Resource": "arn:aws:s3:::data/*"}]}
-)
 
 
 @pytest.fixture
@@ -28,38 +28,6 @@ def linked():
             site.s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
         connect(first, second, "-markers")
         yield first, second
-
-
-def lose_segments(site):
-    site.stop()
-    for file in Path(site.data_dir, "shards", "segments").iterdir():
-        file.unlink()
-    site.extra = [*site.extra, "-accept-lost-segments"]
-    site.start()
-
-
-def tags(value):
-    return {"TagSet": [{"Key": "a", "Value": value}]}
-
-
-def check_that_recovered_tags_stay_here(site, there, backup):
-    site.put("k", Tagging="a=old")
-    site.catch_up()
-    site.run(f"backup-metadata {backup}")
-    site.s3.put_object_tagging(**KEY, Tagging=tags("new"))
-    site.catch_up()
-    site.stop()
-    for folder in ("meta", "checkpoints"):
-        shutil.rmtree(Path(site.data_dir, folder))
-    site.run(f"recover -from {backup} -force")
-    site.start()
-    assert "tags" in site.fails()
-    assert there.get_object_tagging(**KEY)["TagSet"] == tags("new")["TagSet"]
-    site.s3.put_object_tagging(**KEY, Tagging=tags("chosen"))
-    site.catch_up()
-    assert site.link()["may_differ"]
-    site.verify()
-    assert not site.link()["may_differ"]
 
 
 def test_tags_that_the_remote_keeps_are_named(linked, tmp_path):

@@ -6,7 +6,7 @@ import threading
 import urllib.parse
 
 import pytest
-from test_replication import LATER, ROOT_PAIR, Site
+from replicas import LATER, ROOT_PAIR, Site
 
 from cluster import wait_for
 

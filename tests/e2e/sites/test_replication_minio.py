@@ -8,13 +8,13 @@ import pytest
 from botocore.config import Config
 from hamster_process import ACCESS_KEY, BINARY, SECRET_KEY, Hamster, environment
 from other_stores import minio, put_in_parts
-from test_replication import Site
+from replica_checks import BUCKET, history
+from replicas import Site
 
 from cluster import wait_for
 
 pytestmark = pytest.mark.full
 
-BUCKET = "photos"
 RULES = {
     "Role": "",
     "Rules": [
@@ -54,20 +54,6 @@ def linked(tmp_path):
         assert added.returncode == 0, added
         here.put_bucket_replication(Bucket=BUCKET, ReplicationConfiguration=RULES)
         yield node, here, there
-
-
-def history(s3, bucket=BUCKET):
-    """For each key: its ETags, newest first, how many markers it has, and if one is on top."""
-    keys = {}
-    for page in s3.get_paginator("list_object_versions").paginate(Bucket=bucket):
-        for one in page.get("Versions", []) + page.get("DeleteMarkers", []):
-            key = keys.setdefault(one["Key"], {"etags": [], "markers": 0, "deleted": False})
-            if "ETag" in one:
-                key["etags"].append(one["ETag"])
-            else:
-                key["markers"] += 1
-                key["deleted"] |= one["IsLatest"]
-    return keys
 
 
 def arrived(node, here, key, version):

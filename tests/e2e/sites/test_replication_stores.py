@@ -1,30 +1,24 @@
 """What "equal" means at a real Ceph RGW and a real MinIO."""
 
-import contextlib
 import os
 
 import pytest
+from data_copies import copy_of
 from other_stores import ceph, minio, put_in_parts
-from test_copies import copy_of
-from test_replication import LATER, Site, write_all_kinds
-from test_replication_equal import KEY, PUBLIC, TEAM, check_that_recovered_tags_stay_here, tags
-from test_replication_minio import history
+from replica_checks import (
+    KEY,
+    PUBLIC,
+    TEAM,
+    check_that_recovered_tags_stay_here,
+    history,
+    linked_to,
+    tags,
+)
+from replicas import LATER, Site, write_all_kinds
 
 from cluster import wait_for
 
 pytestmark = pytest.mark.full
-
-
-@contextlib.contextmanager
-def linked_to(running):
-    with running as store, Site() as site:
-        there = store.client()
-        for s3 in site.s3, there:
-            s3.create_bucket(Bucket="data", ObjectLockEnabledForBucket=True)
-        pair = {"access_key_id": store.access_key, "secret_access_key": store.secret_key}
-        site.run(f"remote add far {store.url}", pair=pair)
-        site.run("replication add data far -markers")
-        yield site, there
 
 
 def put_locked_parts(site):

@@ -14,9 +14,9 @@ from botocore.config import Config
 from botocore.exceptions import ClientError
 from console_client import Console
 from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
+from minio_admin import Person, refused
 from openid_provider import Provider
 from paired_sites import client_at, paired_sites, said, versioned_bucket, wait_site
-from test_mc_admin_users import Person, refused
 
 OBJECT = {"Bucket": "data", "Key": "a"}
 USERS = ("ada", "bob", "cy")

@@ -3,6 +3,7 @@
 import datetime
 
 import pytest
+from earlier_releases import WITHOUT_WEBSITES, binary_of, hold_level
 from hamster_process import BINARY, Hamster, wait_for
 from paired_sites import (
     alarms_of,
@@ -14,8 +15,7 @@ from paired_sites import (
     versioned_bucket,
     wait_site,
 )
-from test_site_versions import OF_SOURCE, K, listing
-from test_upgrade import WITHOUT_WEBSITES, binary_of, hold_level
+from site_steps import OF_SOURCE, K, listing
 
 from cluster import Cluster
 

@@ -1,6 +1,5 @@
 """What the first site's identities can do at the second, and what waits for its consent."""
 
-import json
 import shutil
 
 import pytest
@@ -17,24 +16,13 @@ from paired_sites import (
     versioned_bucket,
     wait_site,
 )
+from site_steps import decide, document, waiting, works
 
 
 def refusal(call, **arguments):
     with pytest.raises(ClientError) as raised:
         call(**arguments)
     return raised.value.response["Error"]["Code"]
-
-
-def works(node, keys):
-    try:
-        client_at(node, keys, "sts").get_caller_identity()
-    except ClientError:
-        return False
-    return True
-
-
-def document(*statements):
-    return json.dumps({"Version": "2012-10-17", "Statement": statements})
 
 
 def reading_role(node, name):
@@ -47,19 +35,6 @@ def reading_role(node, name):
 
 def console_of(node, keys):
     return Console(node.admin).sign_in(keys["access_key_id"], keys["secret_access_key"])
-
-
-def waiting(node):
-    items = site_call(node, "consent")["items"]
-    return {(one["name"], one["what"]): one for one in items if one["state"] == "waiting"}
-
-
-def decide(first, second, how):
-    """About the one thing that waits."""
-    wait_site(first, waiting=1)
-    (item,) = waiting(second).values()
-    site_call(second, "consent/decide", **{how: [item["digest"]]})
-    wait_site(first, ready=True)
 
 
 def recover(node, backup):

@@ -4,7 +4,6 @@ import contextlib
 import http.client
 import http.server
 import json
-import shutil
 import threading
 
 import pytest
@@ -20,6 +19,7 @@ from paired_sites import (
     versioned_bucket,
     wait_site,
 )
+from site_steps import back_up, go_back
 
 from cluster import Cluster
 
@@ -46,19 +46,6 @@ def keys_at(node, keys=None):
 def assert_read_only(node):
     with pytest.raises(ClientError, match="read-only"):
         put(node, "refused")
-
-
-def back_up(node):
-    assert node.verb("backup-metadata", f"{node.home}/backup").returncode == 0
-
-
-def go_back(node):
-    assert node.stop() == 0
-    for folder in "meta", "checkpoints":
-        shutil.rmtree(f"{node.data_dir}/{folder}")
-    run = node.verb("recover", "-from", f"{node.home}/backup", "-force")
-    assert run.returncode == 0, run.stderr
-    node.start()
 
 
 def pass_on(port, method, path, body, headers):

@@ -18,10 +18,9 @@ from paired_sites import (
     versioned_bucket,
     wait_site,
 )
+from replica_checks import lose_segments
+from site_steps import K, back_up, go_back, listing
 from stand_ins import certificate
-from test_replication_equal import lose_segments
-from test_site_pairing import back_up, go_back
-from test_site_versions import K, listing
 
 
 @pytest.fixture

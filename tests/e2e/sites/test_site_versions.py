@@ -8,7 +8,7 @@ import urllib.request
 
 import pytest
 from botocore.exceptions import ClientError
-from hamster_process import ACCESS_KEY, SECRET_KEY, Hamster, wait_for
+from hamster_process import Hamster, wait_for
 from paired_sites import (
     client_at,
     pair_sites,
@@ -18,20 +18,10 @@ from paired_sites import (
     versioned_bucket,
     wait_site,
 )
+from site_steps import DATA, OF_SOURCE, K, listing
 
 LATER = datetime.datetime(2099, 1, 1, tzinfo=datetime.UTC)
-DATA = {"Bucket": "data"}
-K = {"Bucket": "data", "Key": "k"}
 CLIENTS_KEY = {"SSECustomerAlgorithm": "AES256", "SSECustomerKey": "k" * 32}
-OF_SOURCE = {
-    "HAMSTER_SOURCE_ACCESS_KEY_ID": ACCESS_KEY,
-    "HAMSTER_SOURCE_SECRET_ACCESS_KEY": SECRET_KEY,
-}
-
-
-def listing(node):
-    page = client_at(node).list_object_versions(**DATA)
-    return page.get("Versions", []) + page.get("DeleteMarkers", [])
 
 
 def fetch(url, body=None, headers=None):

@@ -2,7 +2,7 @@
 
 import os
 
-from test_released_data import RELEASED, Sparse
+from released_archives import RELEASED, Sparse
 
 from cluster import Node
 

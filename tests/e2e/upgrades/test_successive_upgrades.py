@@ -13,10 +13,10 @@ import pytest
 import transfer_contents
 import website_contents
 from declaring import applied, as_key, user_with_key
+from earlier_releases import LEVEL, RELEASE, Upgrade, binary_of, wait_level
 from hamster_process import LIMIT_S
 from paired_sites import client_at, pair_sites, said, versioned_bucket
 from ports import free_port
-from test_upgrade import LEVEL, RELEASE, Upgrade, binary_of, wait_level
 
 from cluster import BINARY, Cluster, wait_for
 
