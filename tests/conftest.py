@@ -5,6 +5,7 @@ import shutil
 import sys
 import tempfile
 import zlib
+from pathlib import Path
 
 import botocore.session
 import pytest
@@ -25,6 +26,10 @@ DISK = f"disk={min(max(FREE_GIB, 1), 4)}GiB"
 CORES = "cores=4"
 MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"] = f"{TIMERS},{DISK},{CORES},files=4MiB"
 BROWSERS = 3  # for the tests of the console, at most
+
+# pytest shows the values of a failed `assert` in a helper only if it is told of the module.
+HELPERS = Path(__file__).parent.glob("e2e/helpers/*.py")
+pytest.register_assert_rewrite(*(file.stem for file in HELPERS))
 
 
 def pytest_configure():
