@@ -1,6 +1,7 @@
 """Linters of the web console. Its types need those of the API, which the binary writes."""
 
 import re
+from collections.abc import Iterator
 from pathlib import Path
 
 from linters.added import (
@@ -12,7 +13,7 @@ from linters.added import (
     output_of_failure,
 )
 
-TEXTS = f"{CONSOLE}texts.ts"
+TEXTS = f"{CONSOLE}texts/"
 BINARY = "build/release/hamster"
 API_TYPES = "build/console/api.d.ts"
 
@@ -41,18 +42,36 @@ def check_format(paths: list[str]) -> list[str]:
     ]
 
 
+def section_of(path: str) -> str:
+    """`texts/sign_in.ts` holds `t.signIn`, and each file in `texts/owner` a part of `t.owner`."""
+    name = path.removeprefix(TEXTS).split("/")[0].removesuffix(".ts")
+    return re.sub(r"_(\w)", lambda found: found[1].upper(), name)
+
+
+def defined_texts(paths: list[str]) -> Iterator[tuple[str, str]]:
+    """Each text as `t.section.name`, with its file and line. Prettier indents it by two spaces."""
+    for path in paths:
+        if path.startswith(TEXTS):
+            for number, line in enumerate(Path(path).read_text(encoding="utf-8").splitlines(), 1):
+                if found := re.match(r"  (\w+)[:(,]", line):
+                    yield f"t.{section_of(path)}.{found[1]}", f"{path}:{number}"
+
+
 def check_texts(paths: list[str]) -> list[str]:
-    """Each text is used. Prettier indents a section by two spaces, and a text by four."""
+    """Each text is used, and defined once. If two files of a section define the same name, the
+    later one replaces the earlier, and TypeScript does not report it."""
     code = "".join(Path(path).read_text(encoding="utf-8") for path in paths)
-    used = set(re.findall(r"\bt\s*\.(\w+)\s*\.(\w+)", code))
+    uses = re.findall(r"\bt\s*\.(\w+)\s*\.(\w+)", code)
+    used = {f"t.{section}.{name}" for section, name in uses}
     problems = []
-    section = ""
-    for number, line in enumerate(Path(TEXTS).read_text(encoding="utf-8").splitlines(), 1):
-        if found := re.match(r"  (\w+): \{$", line):
-            section = found[1]
-        elif (found := re.match(r"    (\w+)[:(]", line)) and (section, found[1]) not in used:
-            problems.append(f"{TEXTS}:{number}: nothing uses t.{section}.{found[1]}")
-    return problems
+    defined: dict[str, str] = {}
+    for text, where in defined_texts(paths):
+        if text in defined:
+            problems.append(f"{where}: {text} is also defined at {defined[text]}; rename one")
+        elif text not in used:
+            problems.append(f"{where}: nothing uses {text}")
+        defined.setdefault(text, where)
+    return problems if defined else [f"{TEXTS}: found no texts"]
 
 
 def check_types(paths: list[str]) -> list[str]:

@@ -14,7 +14,7 @@ const literalTexts = [
   `JSXAttribute[name.name=${SHOWN}] > Literal[value=${WORDS}]`,
   `Property[key.name=/^(hint|label|title)$/] > Literal[value=${WORDS}]`,
   `CallExpression[callee.name=/^toast/] > Literal[value=${WORDS}]`,
-].map((selector) => ({ selector, message: "Put the text into texts.ts." }));
+].map((selector) => ({ selector, message: "Put the text into its screen's file in src/texts." }));
 
 const MARKUP =
   "/^(innerHTML|outerHTML|insertAdjacentHTML|dangerouslySetInnerHTML|setHTMLUnsafe|createContextualFragment|srcdoc|srcDoc|DOMParser)$/";
@@ -51,5 +51,5 @@ export default [
     },
   },
   { files: ["**/api/http.ts"], rules: { "no-restricted-globals": "off" } },
-  { files: ["**/texts.ts"], rules: { "no-restricted-syntax": "off" } },
+  { files: ["**/web/src/texts/**/*.ts"], rules: { "no-restricted-syntax": "off" } },
 ];

@@ -155,7 +155,7 @@ def test_each_command_in_a_text(cluster, paste, tmp_path):
     folder, config = tmp_path / "usb", f"data-dir = {node.data_dir}\n"
     folder.mkdir()
     (tmp_path / "password").write_text("correct horse\n")
-    texts = (PAGE / "texts.ts").read_text(encoding="utf-8")
+    texts = "".join(file.read_text(encoding="utf-8") for file in (PAGE / "texts").rglob("*.ts"))
     offered = set(re.findall(r"`(hamster [^`\\]*)\\?`", texts))
 
     def run(command, code=0, **values):

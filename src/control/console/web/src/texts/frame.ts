@@ -1,0 +1,30 @@
+// The menu and the frame around every screen.
+
+export const frame = {
+  access: "Access",
+  account: (name: string) => `Account: ${name}`,
+  requests: "Requests",
+  audit: "Audit log",
+  backups: "Backups",
+  buckets: "Buckets",
+  darkTheme: "Dark theme",
+  encryption: "Encryption",
+  health: "Health",
+  import: "Import",
+  lightTheme: "Light theme",
+  mainMenu: "Main",
+  menu: "Menu",
+  myKeys: "My keys",
+  nodes: "Nodes",
+  notOpened: "The console could not be opened",
+  plainHttp:
+    "This connection is not encrypted. Others on the network can read your keys and files.",
+  product: "Hamster",
+  release: (release: string, node: string) => `Hamster ${release} on ${node}`,
+  replication: "Replication",
+  signOut: "Sign out",
+  sites: "Sites",
+  skip: "Skip to content",
+  systemTheme: "System theme",
+  webhooks: "Webhooks",
+};

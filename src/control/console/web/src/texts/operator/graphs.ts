@@ -1,0 +1,37 @@
+// Graphs.
+
+export const graphs = {
+  activity: "Activity",
+  answered: "Answered",
+  errorsAndRefusals: "Errors and refusals",
+  failed: "Failed",
+  historyFailed: "The graphs could not be loaded",
+  historyLacks: (nodes: string) => `Not included, for lack of an answer: ${nodes}.`,
+  lastDay: "Last 24 hours",
+  lastHour: "Last hour",
+  lastQuarter: "Last 15 minutes",
+  latency: "Latency of the slowest node",
+  leftToDo: "Left to do",
+  lineSummary: (line: string, least: string, most: string) =>
+    `${line}: between ${least} and ${most}.`,
+  median: "Median",
+  milliseconds: (n: string) => `${n} ms`,
+  noHistory: "There is no history yet. The first values come in a few seconds.",
+  noValue: "no value",
+  noValues: (line: string) => `${line}: no values.`,
+  p99: "99%",
+  perSecond: (amount: string) => `${amount}/s`,
+  range: "Time range",
+  received: "In",
+  refused: "Refused",
+  remembered: (some: number, all: number) => `Only ${some} of ${all} nodes`,
+  repairAndMoves: "Repair and moves",
+  requests: "Requests",
+  seconds: (n: string) => `${n} s`,
+  sent: "Out",
+  shaded: "Shaded: not all nodes remember that time.",
+  throughput: "Throughput",
+  withParity: "Shards, with parity",
+  youngHistory: (time: string) =>
+    `The history goes back only ${time}: a node forgets it when it restarts.`,
+};

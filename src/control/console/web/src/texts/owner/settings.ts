@@ -1,0 +1,27 @@
+// The settings of a bucket.
+
+export const settings = {
+  access: "Access",
+  actionsFor: (rule: string) => `Actions for ${rule}`,
+  change: "Change",
+  changedMeanwhile: "Somebody else has changed this meanwhile",
+  changedTo: "If you save, their change is lost. This is what is stored now:",
+  changeThis: (setting: string) => `Change: ${setting}`,
+  cors: "CORS",
+  createdOn: (day: string) => `Created on ${day}`,
+  edit: "Edit",
+  general: "General",
+  isOff: "Off",
+  isOn: "On",
+  lifecycle: "Lifecycle",
+  more: "More",
+  none: "None",
+  notYours: "You may not see these settings",
+  overwrite: "Overwrite",
+  ownedBy: (owner: string) => `Owned by ${owner}`,
+  safeguards: "Safeguards",
+  save: "Save",
+  saved: (setting: string) => `Saved: ${setting}`,
+  settings: "Settings",
+  switchOn: "Switch on",
+};

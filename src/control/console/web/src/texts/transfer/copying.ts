@@ -1,0 +1,33 @@
+// Copy, move and rename.
+
+export const copying = {
+  bucketsNotListed: "The other buckets could not be listed",
+  copy: "Copy",
+  copyHint:
+    "Copies keep the safeguards of the original, also a retention. If one cannot, you are asked.",
+  copyTitle: (what: string) => `Copy ${what}`,
+  foldersNotListed: "The folders could not be listed",
+  intoItself: "A folder cannot go into itself.",
+  moreFolders: "There may be more folders. Type the path to reach them.",
+  move: "Move",
+  moveHint: "Each file is copied, then deleted here.",
+  moveTitle: (what: string) => `Move ${what}`,
+  nameOfCopy: "Name of the copy",
+  nameOfDots: "Most tools cannot use this name.",
+  nameWithSlash: "A name cannot have a slash.",
+  needlessSlash: "Most tools cannot use a path with a slash at its start, or two in a row.",
+  newName: "New name",
+  noFolders: "No folders in here.",
+  rename: "Rename",
+  renameFolderHint: "Each file in it is moved to the new name. Links to them stop working.",
+  renameHint: "Links to it stop working.",
+  renameTitle: (what: string) => `Rename ${what}`,
+  samePlace: "It is there already. Choose another place.",
+  subfolders: "Folders in it",
+  toBucket: "To bucket",
+  toFolder: "To folder",
+  toFolderHint: "Choose one below, or type a path. It need not exist yet.",
+  topOfBucket: "The top of the bucket",
+  up: "One level up",
+  versionsStay: "Earlier versions stay where they are.",
+};
