@@ -49,8 +49,6 @@ NAMED = {
     "replication skip": "e2e/sites/test_replication.py"
     "::test_a_null_version_fails_while_another_one_is_there",
     "retention report -csv": "e2e/objects/test_object_lock.py::test_the_report_of_a_bucket",
-    "rotate-ca": "e2e/encryption/test_rotations.py"
-    "::test_the_certificate_of_a_removed_node_opens_nothing",
     "site verify -mend": "e2e/sites/test_site_verbs.py"
     "::test_verify_finds_and_mends_what_the_second_site_has_deleted",
     "top": "e2e/monitoring/test_metrics_and_top.py"
