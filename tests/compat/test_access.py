@@ -52,6 +52,7 @@ def policy(bucket, principal, *actions):
     }
 
 
+@pytest.mark.quick
 def test_one_application_reads_the_bucket_of_another(run, new_bucket, user, tmp_path):
     name, client = user
     api(run, "create-bucket", "--bucket", new_bucket)

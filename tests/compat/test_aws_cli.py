@@ -12,6 +12,7 @@ from proxies import as_answered
 from aws_s3api import api
 
 
+@pytest.mark.quick
 def test_whole_job(run, endpoint, new_bucket, tmp_path):
     def aws(*args):
         return run(AWS, "--endpoint-url", endpoint, *args)

@@ -35,6 +35,7 @@ def code_of(call, *args, **kw):
     return e.value.response["Error"]["Code"]
 
 
+@pytest.mark.quick
 def test_whole_job(endpoint, new_bucket):
     s3 = client(endpoint)
     s3.create_bucket(Bucket=new_bucket)

@@ -12,6 +12,7 @@ from hamster_process import Hamster
 THING = {"Bucket": "things", "Key": "one"}
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("version", ["s3", "s3v4"])
 def test_a_temporary_key_signs_in_every_way_until_it_is_revoked(fresh, version):
     key = client(fresh, "sts").get_session_token()["Credentials"]

@@ -1,9 +1,11 @@
 import hashlib
 
+import pytest
 from hamster_process import ACCESS_KEY, SECRET_KEY
 from trees import same
 
 
+@pytest.mark.quick
 def test_rclone(rclone, tree, tmp_path):
     rclone("mkdir", "h:rclone-bucket")
     rclone("copy", tree, "h:rclone-bucket/tree")
@@ -21,6 +23,7 @@ def test_rclone(rclone, tree, tmp_path):
     rclone("purge", "h:rclone-bucket")
 
 
+@pytest.mark.quick
 def test_restic(run, hamster, tree, tmp_path):
     repo = f"s3:{hamster.endpoint}/restic-bucket/repo"
     extra = {"RESTIC_PASSWORD": "test-password", "RESTIC_REPOSITORY": repo,

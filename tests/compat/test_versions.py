@@ -27,6 +27,7 @@ def account(hamster):
     }
 
 
+@pytest.mark.quick
 def test_boto3(hamster, new_bucket):
     s3 = boto3.client("s3", **account(hamster))
     s3.create_bucket(Bucket=new_bucket)

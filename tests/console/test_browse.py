@@ -71,6 +71,7 @@ def keys_in(s3, bucket):
     return [found["Key"] for found in s3.list_objects_v2(Bucket=bucket).get("Contents", [])]
 
 
+@pytest.mark.quick
 def test_an_empty_store_greets_and_a_stopped_node_is_an_error(fresh, open_console):
     console = open_console(fresh.admin).sign_in()
     expect(text(console, "Welcome to Hamster")).to_be_visible()

@@ -1,10 +1,12 @@
 """What the cluster blocks of public access, beside what its buckets block."""
 
+import pytest
 from every_kind import ask
 
 from cluster import Cluster
 
 
+@pytest.mark.quick
 def test_the_block_of_the_cluster(tmp_path):
     with Cluster(tmp_path, size=1) as cluster:
         node = cluster.nodes[0]

@@ -84,6 +84,7 @@ def fails(answer, code, *texts):
     assert all(text in answer.json()["message"] for text in texts), answer
 
 
+@pytest.mark.quick
 def test_each_person_gets_the_first_role_that_trusts_them(site):
     ada, bob = site.page(), site.page()
     offer = {"provider": site.provider.name, "label": site.provider.name}

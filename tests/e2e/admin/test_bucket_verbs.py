@@ -40,6 +40,7 @@ def test_what_it_prints_is_enough_for_restic(fresh, tmp_path):
     assert "so it is not deleted" in refusal(fresh, "bucket", "delete", "backups")
 
 
+@pytest.mark.quick
 def test_create_show_and_delete(hamster):
     made = hamster.json("bucket", "create", "s3://photos/", "-user", "ada", "-versioning")
     assert (made["endpoint"], made["region"]) == (hamster.endpoint, "us-east-1")

@@ -250,6 +250,7 @@ def transcript(home, flags_for):
         return seen
 
 
+@pytest.mark.quick
 def test_a_verb_does_the_same_both_ways(tmp_path):
     with concurrent.futures.ThreadPoolExecutor() as pool:
         local = pool.submit(transcript, tmp_path / "a", lambda node: f"-data-dir {node.data_dir}")

@@ -106,6 +106,7 @@ def test_usage_by_bucket_and_by_owner(node, s3, name):
     assert metrics(node)[f'hamster_bucket_locked_bytes{{bucket="{locked}"}}'] == 100
 
 
+@pytest.mark.quick
 def test_every_way_to_add_bytes_is_refused_and_deletes_make_room(node, s3, name):
     s3.put_object(Bucket=name, Key="a", Body=b"x" * 95)
     upload = {"Bucket": name, "Key": "b"}

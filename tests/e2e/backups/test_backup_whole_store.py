@@ -180,6 +180,7 @@ def place(request, tmp_path):
         yield made
 
 
+@pytest.mark.quick
 def test_a_new_store_shows_what_the_lost_one_did(place, tmp_path):
     with Hamster(extra=[SSE_C]) as old:  # Its end removes its disk.
         features = EveryFeature(old, tmp_path)

@@ -35,6 +35,7 @@ def wait_back(cluster):
     cluster.wait_voters(len(cluster.nodes))
 
 
+@pytest.mark.quick
 def test_a_new_cluster_serves_without_its_founder(three):
     assert (three.layout()["profile"], three.layout()["slots_moving"]) == ("2+1", 0)
     three.nodes[0].kill()

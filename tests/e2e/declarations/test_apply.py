@@ -20,6 +20,7 @@ def allowing(*actions, **more):
     return {"Version": "2012-10-17", "Statement": [statement]}
 
 
+@pytest.mark.quick
 def test_the_file_of_the_guide(node, s3, tmp_path):
     page = Path(ROOT, "docs/guides/declare.md").read_text()
     path = tmp_path / "store.yaml"

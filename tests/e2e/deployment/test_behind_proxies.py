@@ -81,6 +81,7 @@ def ports(request, node, tmp_path_factory):
             proxy.kill()
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("size", [0, *SIZES])
 def test_boto3_goes_on_after_a_refused_put(ports, size):
     retries = {"total_max_attempts": 2 if ports.may_hang_up else 1}

@@ -6,6 +6,7 @@ import re
 import runpy
 from pathlib import Path
 
+import pytest
 import yaml
 from hamster_process import ROOT
 from prometheus import CONFIG, DASHBOARD, RULE_TESTS, RULES, panels, promtool, rules_in
@@ -32,6 +33,7 @@ def test_the_rules_and_the_example_are_valid():
     assert promtool("check", "config", "--lint-fatal", CONFIG) == ""
 
 
+@pytest.mark.quick
 def test_the_rules_pass_their_tests():
     assert promtool("test", "rules", RULE_TESTS) == ""
 

@@ -56,6 +56,7 @@ def cluster(tmp_path: Path) -> Any:
     made.close()
 
 
+@pytest.mark.quick
 def test_a_dead_disk_is_named_and_replaced_from_afar(cluster: Cluster, tmp_path: Path) -> None:
     dead = tmp_path / "c"
     node = with_disks(cluster, tmp_path / "b", dead)

@@ -112,6 +112,7 @@ def test_a_key_is_replaced_while_everything_runs(tmp_path):
         assert "documents" in listed and "the cluster's own" in listed
 
 
+@pytest.mark.quick
 def test_no_disk_holds_a_readable_object(tmp_path):
     with TakesKeys(tmp_path, size=1) as cluster:
         first = cluster.nodes[0]

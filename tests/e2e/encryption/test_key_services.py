@@ -5,6 +5,7 @@ import resource
 import stat
 from pathlib import Path
 
+import pytest
 from customer_keys import OWN_KEY
 from key_steps import BODY, get, put, restart
 
@@ -33,6 +34,7 @@ def take_over(node: Node, new: list[str], old: str) -> None:
     assert get(node, "first") == (200, BODY)
 
 
+@pytest.mark.quick
 def test_a_file_and_a_program(tmp_path, node):
     old, new, program = tmp_path / "old.key", tmp_path / "new.key", tmp_path / "wrap"
     old.write_text("\ufeff" + "AB" * 32 + "\r\n")

@@ -48,6 +48,7 @@ def read_with_its_shards(cluster, restored, stored):
         read_all(node, stored)
 
 
+@pytest.mark.quick
 def test_a_thousand_flipped_bits(tmp_path):
     with Cluster(tmp_path, 3) as cluster:
         cluster.wait_profile("2+1")

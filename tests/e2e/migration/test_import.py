@@ -43,6 +43,7 @@ def fill(s3):
     return at | {"VersionId": locked["VersionId"]}
 
 
+@pytest.mark.quick
 def test_all_is_kept_and_a_second_run_fetches_only_changes(old, fresh, tmp_path):
     there, here = s3_of(old), s3_of(fresh)
     locked = fill(there)

@@ -30,6 +30,7 @@ def new(tmp_path):
         yield lambda name="n1": stack.enter_context(contextlib.closing(Server(tmp_path, name)))
 
 
+@pytest.mark.quick
 def test_the_variables_do_what_they_do_in_minio(new, tmp_path):
     node = new()
     (tmp_path / "secret").write_text(SECRET_KEY + "\n")

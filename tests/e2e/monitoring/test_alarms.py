@@ -74,6 +74,7 @@ def test_from_all_is_well_to_no_answer(home):
             assert other.verb("status", *wrong).returncode == 2
 
 
+@pytest.mark.quick
 def test_a_quota_is_an_alarm_from_nine_tenths_on(home):
     with Cluster(home, size=1) as cluster:
         node = cluster.nodes[0]

@@ -95,6 +95,7 @@ def found(node, *flags):
     return node.json("audit", *flags)["records"]
 
 
+@pytest.mark.quick
 def test_who_deleted_this_object(node):
     [command] = commands_under("Who deleted this object?")
     assert sentences(node, command) == [

@@ -154,6 +154,7 @@ def test_verify_says_what_it_cannot_prove_or_read(tmp_path):
     assert done.returncode == 1 and "b\\x1b.jsonl" in done.stdout and "CRLF" in done.stdout
 
 
+@pytest.mark.quick
 def test_here_each_changed_byte_and_a_missing_file_are_found(node, tmp_path):
     s3 = with_buckets(s3_of(node))
     sealed = {"Rules": [{"ApplyServerSideEncryptionByDefault": {"SSEAlgorithm": "AES256"}}]}

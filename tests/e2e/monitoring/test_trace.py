@@ -109,6 +109,7 @@ def watch(shared_watch):
     return shared_watch
 
 
+@pytest.mark.quick
 def test_it_names_the_statement_and_the_condition(hamster, watch):
     office = {"IpAddress": {"aws:SourceIp": "10.0.0.0/8"}}
     plain = {"Bool": {"aws:SecureTransport": "false"}}

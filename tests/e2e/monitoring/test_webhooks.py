@@ -163,6 +163,7 @@ def test_a_receiver_that_was_down_gets_all_although_leaders_are_killed(tmp_path)
             assert once == list(range(objects // writers // hot_every))
 
 
+@pytest.mark.quick
 def test_events_come_with_their_token_and_signature_and_no_secret_is_shown(hook, tmp_path):
     (tmp_path / "token").write_bytes(b"\xef\xbb\xbftoken-secret\r\n")
     with Receiver(path="/path-secret?key=query-secret") as receiver:

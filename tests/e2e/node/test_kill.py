@@ -80,6 +80,7 @@ def verify(port, truths):
     return checked
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("rounds", [2, *only_full(ROUNDS)])
 def test_kill_under_load(rounds):
     with Hamster() as node:

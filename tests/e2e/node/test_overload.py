@@ -43,6 +43,7 @@ def write_and_read(client, number):
     assert (status, read) == (200, body)
 
 
+@pytest.mark.quick
 def test_a_flood_gets_slow_down_and_the_other_user_nothing():
     # One PUT at a time: no machine serves all these connections before the queue refuses some.
     with hamster_process.Hamster(extra=["-limit", "1-1"]) as node:

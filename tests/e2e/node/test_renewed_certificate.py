@@ -2,11 +2,13 @@
 
 import ssl
 
+import pytest
 from stand_ins import certificate
 
 from cluster import Node, wait_for
 
 
+@pytest.mark.quick
 def test_it_is_read_when_a_link_is_turned_as_kubernetes_does(tmp_path):
     files = {}
     for age in ("old", "new"):

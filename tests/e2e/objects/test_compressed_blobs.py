@@ -49,6 +49,7 @@ def lose_the_only_body(node: Node) -> None:
     wait_for("it is lost", lambda: node.json("objects", "-lost")["objects"])
 
 
+@pytest.mark.quick
 def test_usage_says_what_is_saved(node: Node) -> None:
     put(node, "/logs/before")
     assert set(compressed(node).values()) == {0}

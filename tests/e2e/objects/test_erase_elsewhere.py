@@ -1,5 +1,6 @@
 """`erase -key` does not report success while a backup or another store may keep the object."""
 
+import pytest
 from backup_command import NAME, Place, back_up
 from paired_sites import pair_sites, wait_site
 from replicas import Site
@@ -14,6 +15,7 @@ def put_and_erase(site, key, meanwhile, flag="-key", code=4):
     return told
 
 
+@pytest.mark.quick
 def test_it_names_who_may_keep_the_object(tmp_path):
     with Site() as first, Site() as second:
         first.s3.create_bucket(Bucket="data")

@@ -1,6 +1,8 @@
 """Lifecycle rules on three nodes: what is due goes, on all of them, also when one is killed
 meanwhile; the rest stays."""
 
+import pytest
+
 from cluster import Cluster, wait_for
 
 DAY = ("-lifecycle-day", "3s")
@@ -25,6 +27,7 @@ def keys_of(client, prefix):
     return body.count(b"<Key>")
 
 
+@pytest.mark.quick
 def test_what_is_due_goes_and_the_rest_stays(tmp_path):
     with ShortDays(tmp_path, size=3) as cluster:
         first = cluster.nodes[0]

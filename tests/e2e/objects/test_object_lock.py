@@ -47,6 +47,7 @@ def make_bucket(client):
     )
 
 
+@pytest.mark.quick
 def test_the_report_of_a_bucket(tmp_path):
     with Cluster(tmp_path, size=1) as cluster:
         node = cluster.nodes[0]

@@ -66,6 +66,7 @@ def enable_locks(bucket, rule=b""):
     bucket.ask("PUT", "", {"object-lock": ""}, body=lock, headers=md5_of(lock))
 
 
+@pytest.mark.quick
 def test_protect_turns_versioning_on_and_a_refusal_says_until_when(node):
     bucket = Bucket(node, "plain", versioning=None)
     bucket.put("a", b"old")

@@ -25,6 +25,7 @@ def node(tmp_path_factory):
         yield cluster.any()
 
 
+@pytest.mark.quick
 def test_a_bucket_comes_back_and_the_printed_command_undoes_it(node):
     bucket = Bucket(node, "photos", versioning=None)
     bucket.put("from-before-versioning", b"null")

@@ -118,6 +118,7 @@ def site(node: Server) -> Site:
     return Site(node)
 
 
+@pytest.mark.quick
 def test_the_host_chooses_the_bucket(node: Server, site: Site) -> None:
     assert f"websites: http://BUCKET.sites.test:{node.web_port}/" in node.log()
     for name in ("www.whole.test", "localhost", "free.sites.test"):

@@ -19,6 +19,7 @@ def documented_metrics():
     return {name: (kind, text.replace("\\", "")) for name, kind, text in rows}
 
 
+@pytest.mark.quick
 def test_the_generated_pages_are_current():
     command = [Path(ROOT, "scripts", "reference"), "--check", BINARY]
     run = subprocess.run(command, capture_output=True, text=True, check=False)

@@ -24,10 +24,20 @@ STEPS = [
     step("middle", Inputs(built=("prog*",))),
     step("last", Inputs(tests=("tests/e2e",))),
 ]
-LAYERS = {"gate": STEPS, "slow": []}
+LAYERS = {"quick": STEPS, "gate": STEPS, "slow": []}
+"""
+STEPS_IN_THREE_LANES = """
+from testing.runner import Lane, Step
+
+def step(name):
+    command = f"echo {name} >> build/ran; sleep 0.3; echo {name} >> build/ran"
+    return Step(name, Lane(name, 0), command, runs_alone=name == "alone")
+STEPS = [step("before"), step("alone"), step("after")]
+LAYERS = {"quick": STEPS}
 """
 ALL = ["build", "first", "middle", "last"]
 PASS = "echo 2 passed"
+SKIPPED = "tests skipped because this machine cannot run them"
 TESTS = """
 import os, signal, time, pytest
 
@@ -119,7 +129,7 @@ def test_it_goes_on_to_one_verdict(clone, stop):
     clone.run_into(stop)
     assert clone.test("touch source; TERM=other SSH_TTY=other") == ["build", "last"]
     assert "6 tests passed, 0 failed\n" in clone.said
-    assert clone.said.endswith("PASSED: all 4 steps, 2 of them in earlier runs\n")
+    assert clone.said.endswith(f"PASSED: all 4 steps, 2 of them in earlier runs; {SKIPPED}: 0\n")
     assert ("UNSTEADY: last" in clone.said) == (stop == "false")
     assert clone.run("make -o tools test-full") == ["build"]
     assert ("UNSTEADY: last" in clone.said) == (stop == "false")
@@ -154,6 +164,22 @@ def test_make_and_the_script_share_their_results(clone):
     assert clone.run("make -o tools test JOBS=7") == ALL
 
 
+def test_the_gate_adds_its_steps_and_counts_the_skipped_tests_of_all(clone):
+    more = 'STEPS = [*STEPS, step("more", Inputs())]\nLAYERS["gate"] = STEPS\n'
+    clone.write("scripts/testing/steps.py", STEPS + more)
+    clone.write("build/first", "echo 2 passed, 3 skipped")  # as scripts/unit-tests ends
+    clone.write("build/more", "echo 1 skipped")  # as tests/cost/run.py ends on another processor
+    assert clone.test() == ALL
+    assert clone.said.endswith(f"{SKIPPED}: 3\n")
+    assert clone.run("make -o tools test-gate") == ["build", "more"]
+    assert clone.said.endswith(f"PASSED: all 5 steps, 3 of them in earlier runs; {SKIPPED}: 4\n")
+
+
+def test_no_step_of_any_lane_runs_beside_one_that_runs_alone(clone):
+    clone.write("scripts/testing/steps.py", STEPS_IN_THREE_LANES)
+    assert clone.test() == ["before", "before", "alone", "alone", "after", "after"]
+
+
 def test_nothing_counts_for_another_binary_of_the_same_name(clone):
     clone.test("echo 1 > build/other; HAMSTER=build/other")
     assert clone.test("echo 2 > build/other; HAMSTER=build/other") == ALL
@@ -186,7 +212,8 @@ def test_pytest_goes_on_in_the_middle(clone, workers):
     again = ["teardown", "skips", "writes", "reads"]
     assert clone.test("touch build/trouble;", passes=False) == [*ALL, "alone", *again]
     assert clone.test("rm build/trouble;") == ["build", "last", *again]
-    assert "8 tests passed, 0 failed, 1 skipped\n" in clone.said
+    assert "8 tests passed, 0 failed\n" in clone.said
+    assert clone.said.endswith(f"{SKIPPED}: 1\n")
     assert "UNSTEADY: last: e2e/test_some.py::test_teardown had failed" in clone.said
 
 

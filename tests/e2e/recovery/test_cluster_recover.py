@@ -128,6 +128,7 @@ def test_it_refuses_where_there_is_nothing_to_recover(tmp_path):
         alone.start()
 
 
+@pytest.mark.quick
 def test_the_last_voter_goes_on_alone(three):
     last, *others = three.nodes
     stored = put_many(last, "own", 40)

@@ -51,6 +51,7 @@ class Cable(socketserver.ThreadingTCPServer):
         self.server_close()
 
 
+@pytest.mark.quick
 def test_versions_arrive_as_they_are_and_changes_follow(sites):
     first, second = sites
     first.put("old", b"1", Metadata={"colour": "red"})

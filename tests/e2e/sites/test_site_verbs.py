@@ -43,6 +43,7 @@ def answering(word, node, line, code):
         os.close(terminal)
 
 
+@pytest.mark.quick
 def test_from_the_token_to_the_end_of_the_pairing():
     with Hamster() as first, Hamster() as second:
         client_at(first).create_bucket(Bucket="scratch")

@@ -87,6 +87,7 @@ def test_it_opens_whole(archive, tmp_path, own_ports):
     open_whole(archive, tmp_path)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("lost", [None, "d1"])
 @pytest.mark.parametrize("archive", cases_of(sorted(os.listdir(os.path.join(RELEASED, "disks")))))
 def test_the_disks_of_a_node_open_whole(archive, lost, tmp_path):
