@@ -3,6 +3,7 @@ not have."""
 
 import shutil
 import signal
+from pathlib import Path
 
 from key_steps import BODY, SSE, get, is_ready, make_bucket, metric, put, restart, wait_for_status
 from master_keys import give_master_key, key_file
@@ -121,6 +122,28 @@ def test_a_lost_master_key(tmp_path, node):
     restart(node, "-master-key-file", new)
     assert get(node, "first") == get(node, "named") == (200, BODY)
     wait_for_metric([node], "hamster_master_key_locked", 0)
+
+
+def test_no_unsigned_certificate_is_stored_after_a_lost_master_key(tmp_path, node):
+    """A node that was stopped with one on its disk would not start again."""
+    new = key_file(tmp_path, "new")
+    node.start("-master-key-file", key_file(tmp_path, "old"))
+    make_bucket(node)
+    assert SSE in put(node, "first")[1]
+    restart(node, "-master-key-file", new)
+    old_ca, stored = Path(node.data_dir, "ca.crt").read_bytes(), set()
+
+    def has_new_ca():
+        stored.add(Path(node.data_dir, "node.crt").read_bytes())
+        return Path(node.data_dir, "ca.crt").read_bytes() != old_ca
+
+    assert not has_new_ca()
+    assert node.verb("rotate-key", "-lost").returncode == 0
+    wait_for("a new CA", has_new_ca, every_s=0.005)
+    stored.add(Path(node.data_dir, "node.crt").read_bytes())
+    assert len(stored) == 2
+    restart(node, "-master-key-file", new)
+    assert SSE in put(node, "second")[1]
 
 
 def test_what_a_data_directory_gives_without_the_master_key(tmp_path, node):

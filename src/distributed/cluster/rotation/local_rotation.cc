@@ -221,8 +221,7 @@ Task<Result<void>> LocalRotation::follow_file_key(Wanted wanted) {
 }
 
 Task<Result<void>> LocalRotation::follow_key_sealing() {
-    // No CA has signed provisional credentials, so the next start would take them for damaged.
-    if (is_provisional_) co_return Result<void>{};
+    if (is_provisional_) co_return Result<void>{};  // there is no stored key to seal
     if (!secrets_->knows_file_key() || links_->credentials().key_sealing == key_sealing().print())
         co_return Result<void>{};
     // A node that has not applied its log yet may only seem to be alone.
@@ -237,7 +236,11 @@ Task<Result<void>> LocalRotation::take(Credentials next) {
     if (!secrets_->knows_file_key()) co_return fail(Code::kUnavailable, "cluster.secret is locked");
     const KeySealing sealing = key_sealing();
     next.key_sealing = sealing.print();
-    CO_TRY(co_await store_credentials(control_, keys_, next, sealing));
+    // Provisional credentials stay in memory. No CA has signed them, so the next start would take
+    // the certificate for damaged, and restore an old one that does not fit the key.
+    if (cluster::verify_issued_by(next, next.certificate)) {
+        CO_TRY(co_await store_credentials(control_, keys_, next, sealing));
+    }
     links_->renew(std::move(next));
     note_life();
     if (on_credentials_) co_await on_credentials_();
