@@ -17,8 +17,8 @@ from hamster_process import ROOT
 from cluster import Cluster, Node, wait_for
 
 RELEASED = os.path.join(ROOT, "tests", "released")
-# `make test` opens what a node alone wrote in each format, but clusters and several disks only in
-# the oldest and the newest one.
+# `make test-gate` opens what a node alone wrote in each format, but clusters and several disks only
+# in the oldest and the newest one.
 OLDEST, NEWEST = "4c1e2eb", "58a2e1e"
 PORTS = [11946, 11956, 11966]  # of the three: their metadata names them
 PIECE = 1 << 16
