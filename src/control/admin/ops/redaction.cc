@@ -47,7 +47,11 @@ void redact_status(NodeStatus* status) {
     for (BackupInfo& info : status->backups) {
         leave_out(&info.place);
         leave_out(&info.lifecycle_rule);
-        for (BackupRepositoryInfo& one : info.repositories) leave_out(&one.upkeep_error);
+        for (BackupRepositoryInfo& one : info.repositories) {
+            leave_out(&one.upkeep_error);
+            leave_out(&one.run_error);
+            leave_out(&one.verification_error);
+        }
         for (auto* const run : {&info.last, &info.last_complete, &info.last_verification}) {
             if (*run) leave_out(&(*run)->detail);
         }

@@ -33,6 +33,7 @@ TEST(Redaction, LeavesNoKeyAndNoSecret) {
                             .node = "n1",
                             .last = BackupRunInfo{.outcome = "failed", .detail = quote},
                             .repositories = {{.upkeep_error = quote},
+                                             {.run_error = quote, .verification_error = quote},
                                              {.has_old_password = true, .upkeep_error = quote}},
                             .lifecycle_rule = quote});
     here.site = SiteStatus{.role = SiteRole::kFirst,
