@@ -45,7 +45,7 @@ def test_an_alarm_shows_its_steps_and_one_is_taken(damaged, open_console):
     problems = answer.value.json()["problems"]
     (steps,) = (one["steps"] for one in problems if one["alarm"]["name"] == ALARM)
     card = card_of(console)
-    expect(card).to_contain_text("Run hamster repair on n1,")
+    expect(card).to_contain_text("Run hamster repair on n1.")
     shown = card.get_by_role("listitem")
     expect(shown).to_contain_text([step["text"].replace("`", "") for step in steps])
     console.look("repair-plan")
@@ -88,7 +88,7 @@ def test_no_step_is_offered_for_another_node_and_none_is_hidden_by_an_error(dama
     console = open_console(damaged.admin)
     console.page.route("**/api/v1/repair", of_another_node)
     card = card_of(console.sign_in(at="health"))
-    expect(card).to_contain_text("Run hamster repair on n2,")
+    expect(card).to_contain_text("Run hamster repair on n2.")
     expect(card.get_by_role("button", name="Scrub now")).to_have_count(0)
 
     console.provokes(500)

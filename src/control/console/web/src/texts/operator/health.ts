@@ -67,8 +67,7 @@ export const health = {
   means: "What it means",
   openNode: (node: string) => `Open ${node}`,
   replaceNamed: (disk: string) => `Replace ${disk}`,
-  runRepair: (nodes: string) =>
-    `Run \`hamster repair\` on ${nodes}, which leads through the steps.`,
+  runRepair: (nodes: string) => `Run \`hamster repair\` on ${nodes}. It leads through the steps.`,
   sharesSteps: (alarms: string) => `The steps that it shares with ${alarms} are shown there.`,
   severities: { critical: "Critical", warning: "Warning", info: "Info" } as Partial<
     Record<string, string>
