@@ -26,6 +26,7 @@ def test_recovery(page, server):
 def test_missing_segments_need_no_edit_of_a_file(server):
     secrets = server.read(SECRETS)
     server.run("systemctl stop hamster; rm /mnt/disk?/shards/segments/*")
+    server.run("systemctl start hamster", fails=True)  # systemd now tries again and again.
     # Checking the disks has not helped, and the loss is accepted. The lost object stays a problem.
     printed = server.run("hamster repair || true", answers=["y", "yes"])
     assert "Do you accept this loss?" in printed
