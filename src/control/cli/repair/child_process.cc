@@ -101,12 +101,12 @@ std::vector<boost::json::object> ChildProcess::receive(std::chrono::milliseconds
         unread_.append(chunk.data(), static_cast<std::size_t>(got));
         for (std::size_t end = unread_.find('\n'); end != std::string::npos;
              end = unread_.find('\n')) {
-            boost::json::object message = message_in_line(std::string_view(unread_).substr(0, end));
+            boost::json::object parsed = message_in_line(std::string_view(unread_).substr(0, end));
             unread_.erase(0, end + 1);
-            if (message.contains("error")) {
-                error_ = error_in_message(message);
+            if (parsed.contains("error")) {
+                error_ = error_in_message(parsed);
             } else {
-                messages.push_back(std::move(message));
+                messages.push_back(std::move(parsed));
             }
         }
     }
