@@ -71,6 +71,12 @@ NextAction task_for_person(const Session& session, const Problem& problem, std::
             "and run `hamster join -replaces {} -token TOKEN` on the new one, with empty disks. "
             "Keep the old disks until `hamster status` says that all is well.",
             next.node.empty() ? "this node" : next.node, next.node.empty() ? "OLDNAME" : next.node);
+        if (problem.is(admin::AlarmId::kNodeDown)) {
+            next.text += fmt::format(
+                " If you have no machine for it, run `hamster drain {0} -wait` instead, which "
+                "gives up no data, and then `hamster remove {0}`.",
+                subject);
+        }
     }
     return next;
 }
@@ -157,6 +163,10 @@ Task<bool> AdviceWalk::consider(std::size_t index, Remedy remedy) {
     if (is_used_up(remedy, tried)) {
         leave(tried.next);
         co_return true;
+    }
+    if (const auto intent = question_on_intent(session_->found, *problem_, remedy)) {
+        const bool is_wanted = co_await session_->dialog.confirm(*intent);
+        if (!is_wanted) co_return true;
     }
     if (!step_is_due(*session_, *problem_, step) || !may_repeat_now(step, tried)) {
         choice_.waits = true;

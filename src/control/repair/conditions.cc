@@ -29,7 +29,8 @@ std::vector<DiskName> disks_meant(const Findings& found, const Problem& problem,
 
 std::vector<std::string> nodes_meant(const Findings& found, const Problem& problem,
                                      const base::AdviceStep& step) {
-    if (step.remedy == Remedy::kRemoveLostNode) return nodes_to_give_up(found);
+    if (step.remedy == Remedy::kRemoveLostNode)
+        return problem.is(admin::AlarmId::kNodeDown) ? found.nodes_down() : nodes_to_give_up(found);
     if (problem.kind != nullptr) return {problem.planned.alarm.subject};
     if (found.node().empty()) return {};
     return {found.node()};
@@ -48,6 +49,15 @@ bool may_reconnect_disks(const Session& session) {
     if (!session.found.status && down.empty()) return true;
     return std::ranges::any_of(
         down, [&session](const DiskName& disk) { return !session.dialog.is_gone(disk); });
+}
+
+// Whether the nodes that are down can be given up although nothing has been rebuilt for them.
+bool may_do_without_nodes(const Findings& found) {
+    const auto needs_them = [](const Problem& one) {
+        return one.is(admin::AlarmId::kObjectsUnreadable);
+    };
+    return !found.nodes_down().empty() && nodes_to_give_up(found).empty() &&
+           !found.has_disk_down_elsewhere() && std::ranges::none_of(found.problems, needs_them);
 }
 
 bool remedy_applies(const Session& session, const Problem& problem, Remedy remedy) {
@@ -91,7 +101,9 @@ bool remedy_applies(const Session& session, const Problem& problem, Remedy remed
         case Remedy::kRemoveLostDisk:
             return found.has_leader() && !disks_to_give_up(found).empty() && !may_bring_back;
         case Remedy::kRemoveLostNode:
-            return !nodes_to_give_up(found).empty() && !may_bring_back;
+            if (may_bring_back) return false;
+            return problem.is(admin::AlarmId::kNodeDown) ? may_do_without_nodes(found)
+                                                         : !nodes_to_give_up(found).empty();
         case Remedy::kScrub:
         case Remedy::kListLostObjects:
         case Remedy::kRestoreHistory:
@@ -216,6 +228,18 @@ std::optional<Question> question_on_membership(const Session& session, When when
                         "No disk says whether this node belongs to a cluster. A member of a "
                         "cluster is replaced, and gets its data from the other nodes. A single "
                         "node needs its backup."};
+}
+
+std::optional<Question> question_on_intent(const Findings& found, const Problem& problem,
+                                           Remedy remedy) {
+    if (remedy != Remedy::kRemoveLostNode || !problem.is(admin::AlarmId::kNodeDown))
+        return std::nullopt;
+    return Question{.topic = Topic::kNoReplacement,
+                    .facts = fmt::format("It is safer to replace {}: with fewer nodes, objects "
+                                         "survive fewer failures. If you have a machine for that, "
+                                         "say no.",
+                                         fmt::join(found.nodes_down(), ", ")),
+                    .nodes = found.nodes_down()};
 }
 
 std::optional<Question> question_for(const Findings& found, const Problem& problem,

@@ -19,6 +19,9 @@ namespace hamster::repair {
 // The part of the condition that only a person knows.
 std::optional<Question> question_for(const Findings& found, const Problem& problem,
                                      const base::AdviceStep& step);
+// What to ask first if `remedy` is only an alternative to a safer step before it.
+std::optional<Question> question_on_intent(const Findings& found, const Problem& problem,
+                                           base::Remedy remedy);
 // What to ask if `when` depends on whether the node has a cluster, and that is not known yet. The
 // answer changes what step_applies() says.
 std::optional<Question> question_on_membership(const Session& session, base::When when);

@@ -53,6 +53,16 @@ void lose_quorum(ScriptedNode* node) {
     node->report.silent_nodes = {"n2"};
 }
 
+void lose_node_before_recovery(ScriptedNode* node) {
+    node->status.here.recovered_to = "2027-01-02T03:04:05.000Z";
+    node->add_member("n2", admin::MemberState::kDown);
+    node->raise(AlarmId::kNodeDown, "n2");
+    node->answer("POST /v1/objects/unsafe", admin::UnsafePage());
+    node->answer("POST /v1/cluster/remove", admin::Nothing());
+    node->effects["POST /v1/cluster/remove"] = [node] { node->end_alarms(); };
+    node->agree_to({Topic::kNodesGone, Topic::kNoReplacement, Topic::kAcceptLoss});
+}
+
 void list_one_object(ScriptedNode* node, admin::ObjectState state) {
     node->answer("POST /v1/objects/unsafe",
                  admin::UnsafePage{
@@ -398,6 +408,41 @@ TEST(RepairEngine, ALostNodeIsReplacedBeforeItIsGivenUp) {
     EXPECT_EQ(node.run().verdict, Verdict::kWell);
     EXPECT_EQ(node.questions.back().remedy, Remedy::kRemoveLostNode);
     EXPECT_EQ(node.questions.back().cost.objects, 1U);
+}
+
+TEST(RepairEngine, AfterARecoveryTheStoreCanGoOnWithoutALostNode) {
+    ScriptedNode node;
+    lose_node_before_recovery(&node);
+    EXPECT_EQ(node.run().verdict, Verdict::kWell);
+    EXPECT_EQ(node.events, (Events{asked(Topic::kNodesGone), asked(Topic::kNoReplacement),
+                                   "POST /v1/objects/unsafe", asked(Topic::kAcceptLoss),
+                                   "POST /v1/cluster/remove"}));
+}
+
+TEST(RepairEngine, EachNoKeepsALostNode) {
+    for (const Topic topic : {Topic::kNodesGone, Topic::kNoReplacement, Topic::kAcceptLoss}) {
+        ScriptedNode node;
+        lose_node_before_recovery(&node);
+        node.answers[topic] = {};
+        EXPECT_EQ(next_of(node.run()).remedy,
+                  topic == Topic::kNodesGone ? Remedy::kStartNodes : Remedy::kReplaceNode);
+        EXPECT_EQ(node.events.back(), asked(topic));
+    }
+}
+
+TEST(RepairEngine, ALostNodeIsDrainedIfAnObjectNeedsItOrThereWasNoRecovery) {
+    for (const bool is_needed : {true, false}) {
+        ScriptedNode node;
+        lose_node_before_recovery(&node);
+        if (is_needed) {
+            list_one_object(&node, admin::ObjectState::kUnavailable);
+        } else {
+            node.status.here.recovered_to.reset();
+        }
+        EXPECT_TRUE(next_of(node.run()).text.contains("`hamster drain n2 -wait`"));
+        EXPECT_FALSE(node.has_asked(Topic::kAcceptLoss));
+        EXPECT_FALSE(node.has_done("POST /v1/cluster/remove"));
+    }
 }
 
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {

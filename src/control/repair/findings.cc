@@ -12,6 +12,11 @@ namespace hamster::repair {
 
 namespace {
 
+constexpr base::Advice kNodeDownAfterRecovery{
+    base::Remedy::kStartNodes,
+    {base::When::kNodeLost, base::Remedy::kReplaceNode},
+    {base::When::kNodeLost, base::Remedy::kRemoveLostNode, base::Loss::kMissingShards}};
+
 std::vector<DiskName> disks_at(const std::vector<std::string>& paths) {
     std::vector<DiskName> disks;
     disks.reserve(paths.size());
@@ -66,6 +71,12 @@ void Findings::set_status(admin::Status seen) {
     }
     for (const admin::MemberStatus& member : members()) {
         if (member.node == status->here.node) own_disks = member.disks;
+    }
+    for (Problem& problem : problems) {
+        // Only a node that has not come back since a recovery can be removed without a drain.
+        if (problem.is(admin::AlarmId::kNodeDown) && status->here.recovered_to) {
+            problem.advice = kNodeDownAfterRecovery;
+        }
     }
 }
 

@@ -73,6 +73,16 @@ Task<Result<std::optional<Cost>>> agree_to_give_up(Session* session, Remedy reme
     co_return cost;
 }
 
+StepTask give_up_nodes(Session* session, std::vector<std::string> nodes, Cost cost) {
+    for (const std::string& node : nodes) {
+        session->begin_step(Remedy::kRemoveLostNode, fmt::format("hamster remove {} -lost", node),
+                            cost);
+        const admin::RemoveRequest request{.node = node, .lost = true, .agreed = true};
+        CO_TRY(co_await session->call<admin::Removal>("POST /v1/cluster/remove", request));
+    }
+    co_return StepEnd{};
+}
+
 }  // namespace
 
 std::vector<DiskName> disks_to_give_up(const Findings& found) {
@@ -125,13 +135,29 @@ StepTask remove_lost_nodes(Session* session) {
     CO_TRY_ASSIGN(const auto cost,
                   co_await agree_to_give_up(session, Remedy::kRemoveLostNode, names));
     if (!cost) co_return unchanged_step();
-    for (const std::string& node : nodes) {
-        session->begin_step(Remedy::kRemoveLostNode, fmt::format("hamster remove {} -lost", node),
-                            *cost);
-        const admin::RemoveRequest request{.node = node, .lost = true, .agreed = true};
-        CO_TRY(co_await session->call<admin::Removal>("POST /v1/cluster/remove", request));
+    co_return co_await give_up_nodes(session, nodes, *cost);
+}
+
+StepTask do_without_nodes(Session* session) {
+    const std::vector<std::string> nodes = session->found.nodes_down();
+    const std::string names = fmt::format("{}", fmt::join(nodes, ", "));
+    CO_TRY_ASSIGN(const UnreadableCount count, co_await survey_unreadable(session, nullptr));
+    if (count.unavailable + count.lost > 0) {
+        session->tell(
+            Notice::Kind::kRemark,
+            fmt::format("{} cannot be read without {}, so nothing is given up now.",
+                        base::count_text(count.unavailable + count.lost, "version"), names));
+        co_return unchanged_step();
     }
-    co_return StepEnd{};
+    const Cost cost{.loss = base::Loss::kMissingShards, .objects = 0};
+    const bool agrees = co_await session->accepts_loss(
+        Remedy::kRemoveLostNode, cost,
+        fmt::format(
+            "Each version that the store lists can be read without {}. A node that is "
+            "given up can never return, and neither can the later changes that only it has.",
+            names));
+    if (!agrees) co_return unchanged_step();
+    co_return co_await give_up_nodes(session, nodes, cost);
 }
 
 StepTask accept_lost_objects(Session* session) {

@@ -17,6 +17,8 @@ std::string_view question_text(Topic topic) {
             return "Are these nodes gone for good, with all their disks?";
         case Topic::kNodesCannotVote:
             return "Is each of these nodes lost, or still down after `hamster repair` there?";
+        case Topic::kNoReplacement:
+            return "Do you want to go on without these nodes, and not replace them?";
         case Topic::kOnlyNode:
             return "Was this the only node of its store?";
         case Topic::kDidNotHelp:

@@ -17,6 +17,7 @@ enum class Topic : std::uint8_t {
     kDisksGone,        // about `disks`; if that is empty, about all that this node cannot use
     kNodesGone,        // about `nodes`
     kNodesCannotVote,  // each of `nodes` is gone, or cannot be made to start
+    kNoReplacement,    // the store is to go on without `nodes`, which are gone
     kOnlyNode,
     kDidNotHelp,  // about `remedy`, which only a person can carry out
     kOriginalStopped,

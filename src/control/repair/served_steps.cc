@@ -290,7 +290,8 @@ StepTask take_served_step(Session* session, const Problem* problem, Remedy remed
         case Remedy::kRemoveLostDisk:
             return remove_lost_disks(session);
         case Remedy::kRemoveLostNode:
-            return remove_lost_nodes(session);
+            return problem->is(admin::AlarmId::kNodeDown) ? do_without_nodes(session)
+                                                          : remove_lost_nodes(session);
         case Remedy::kAcceptLostObjects:
             return accept_lost_objects(session);
         default:

@@ -42,6 +42,8 @@ StepTask take_served_step(Session* session, const Problem* problem, base::Remedy
 StepTask list_lost_objects(Session* session);
 StepTask remove_lost_disks(Session* session);
 StepTask remove_lost_nodes(Session* session);
+// Gives up all nodes that are down, but only if each version can be read without them.
+StepTask do_without_nodes(Session* session);
 StepTask accept_lost_objects(Session* session);
 // The disks of this node, and the nodes, that are down although their rebuild has been ordered.
 std::vector<DiskName> disks_to_give_up(const Findings& found);
