@@ -29,6 +29,10 @@ constexpr std::string_view kAfterDeclinedLoss =
     "Only a step that can lose something is left. Look for another copy of the data first, or "
     "run `hamster repair` again and accept the loss.";
 
+constexpr std::string_view kAfterConversion =
+    "The objects are converted, but their old shards are not deleted yet. Leave the node running "
+    "for some minutes, and run `hamster repair` again.";
+
 // The whole text has been told as a problem already.
 std::string first_sentence_of(const Problem& problem) {
     std::string text = problem.sentence();
@@ -91,6 +95,8 @@ Task<Outcome> RepairLoop::run() {
             // What has no step, or none that is left, is described by its alarm.
             if (!choice.next && problem != nullptr) {
                 choice.next = problem->as_next();
+                if (problem->is(admin::AlarmId::kLayoutStuck) && found.awaits_collection())
+                    choice.next->text = kAfterConversion;
                 if (session_.dialog.has_declined_loss()) choice.next->text = kAfterDeclinedLoss;
             }
             co_return unfinished(std::move(choice.next));
@@ -182,6 +188,8 @@ void RepairLoop::tell_progress() const {
         text = fmt::format("{}: {}{} left", may_fail ? "Trying to rebuild" : "Rebuilding",
                            base::count_text(left.shards, "shard"),
                            left.bytes == 0 ? "" : " (" + base::bytes_text(left.bytes) + ")");
+    } else if (found.awaits_collection()) {
+        text = "The objects are converted. Waiting until their old shards are deleted";
     } else if (first_problem() == nullptr && !found.not_known.empty()) {
         text = "Waiting: " + found.not_known;
     }
@@ -199,7 +207,7 @@ const Problem* RepairLoop::first_problem() const {
 bool RepairLoop::expects_change(const Choice& choice) const {
     const Findings& found = session_.found;
     if (found.is_stopped() || session_.standstill() >= kLongestStandstill) return false;
-    if (choice.waits) return true;
+    if (choice.waits || found.awaits_collection()) return true;
     bool store_may_help = false;
     for (const Problem& problem : found.problems) {
         if (problem.is_minor()) continue;

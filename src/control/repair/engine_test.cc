@@ -445,6 +445,22 @@ TEST(RepairEngine, ALostNodeIsDrainedIfAnObjectNeedsItOrThereWasNoRecovery) {
     }
 }
 
+TEST(RepairEngine, ConvertedObjectsAreNotToBeOptimizedAgain) {
+    ScriptedNode node;
+    node.raise(AlarmId::kLayoutStuck, "");
+    auto& stored = node.status.cluster->view->layout.emplace().stored;
+    stored = {{.profile = "1+0", .blobs = 1}, {.profile = "1+1", .blobs = 1}};
+    EXPECT_TRUE(next_of(node.run()).text.contains("`hamster optimize`"));
+
+    stored.pop_back();
+    EXPECT_FALSE(next_of(node.run()).text.contains("`hamster optimize`"));
+
+    node.on_wait = [&node, collected_at = node.now + seconds(70)] {
+        if (node.now >= collected_at) node.end_alarms();
+    };
+    EXPECT_EQ(node.run().verdict, Verdict::kWell);
+}
+
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {
     ScriptedNode node;
     node.raise(AlarmId::kShardsBeyondRepair);

@@ -78,6 +78,9 @@ struct Findings {
     [[nodiscard]] bool has_disk_down_elsewhere() const;
     [[nodiscard]] const admin::DiskStatus* own_disk(const std::string& name) const;
     [[nodiscard]] Backlog backlog() const;
+    // Whether the layout is stuck only on old shards of converted objects, until they are
+    // collected.
+    [[nodiscard]] bool awaits_collection() const;
     // Sentences about the backups, sites and nodes that may have what a step gives up.
     [[nodiscard]] std::string other_copies_text() const;
 };
