@@ -461,6 +461,14 @@ TEST(RepairEngine, ConvertedObjectsAreNotToBeOptimizedAgain) {
     EXPECT_EQ(node.run().verdict, Verdict::kWell);
 }
 
+TEST(RepairEngine, AReplacementIsToldToTakeANewName) {
+    ScriptedNode node;
+    node.refuse_starts(Reason::kNoNode);
+    node.report = {};
+    node.agree_to({Topic::kNodesGone});
+    EXPECT_TRUE(next_of(node.run()).text.contains("join -node NEWNAME -replaces OLDNAME"));
+}
+
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {
     ScriptedNode node;
     node.raise(AlarmId::kShardsBeyondRepair);
