@@ -469,6 +469,24 @@ TEST(RepairEngine, AReplacementIsToldToTakeANewName) {
     EXPECT_TRUE(next_of(node.run()).text.contains("join -node NEWNAME -replaces OLDNAME"));
 }
 
+TEST(RepairEngine, TheMountPointOfADeadDiskIsSuggestedOnlyWithANewDevice) {
+    for (const bool is_new : {true, false}) {
+        ScriptedNode node;
+        lose_one_disk(&node);
+        node.members()[0].disks[0].device = "/dev/sda";
+        node.members()[0].disks[2].device = "/dev/sdc";
+        node.answer(
+            "POST /v1/disks/free",
+            admin::FreePaths{.paths = {{.path = "/d3", .device = is_new ? "/dev/sdc" : "/dev/sda"},
+                                       {.path = "/spare", .device = "/dev/sdd"}}});
+        node.agree_to({Topic::kDisksGone});
+        node.run();
+        ASSERT_TRUE(node.has_asked(Topic::kNewDisk));
+        EXPECT_EQ(node.questions.back().choices,
+                  (is_new ? Events{"/d3", "/spare"} : Events{"/spare"}));
+    }
+}
+
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {
     ScriptedNode node;
     node.raise(AlarmId::kShardsBeyondRepair);

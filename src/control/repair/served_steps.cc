@@ -47,6 +47,15 @@ StepTask scrub_disks(Session* session) {
     co_return step_goes_on();
 }
 
+// With -same-device, the empty mount point of a dead disk is a free path too. It is no new disk,
+// because it lies on the device of a disk that works.
+bool is_device_in_use(const Findings& found, const std::string& device) {
+    return !device.empty() &&
+           std::ranges::any_of(found.own_disks, [&device](const admin::DiskStatus& disk) {
+               return !disk.is_out() && disk.device == device;
+           });
+}
+
 StepTask replace_served_disk(Session* session, const Problem* problem) {
     const admin::DiskStatus* const disk = session->found.own_disk(problem->planned.alarm.subject);
     if (disk == nullptr) co_return unchanged_step();
@@ -56,7 +65,9 @@ StepTask replace_served_disk(Session* session, const Problem* problem) {
         fmt::format("A new disk can take the place of {}.", disks_text(question.disks));
     const auto unused = co_await session->call<admin::FreePaths>("POST /v1/disks/free");
     if (unused) {
-        for (const admin::FreePath& one : unused->paths) question.choices.push_back(one.path);
+        for (const admin::FreePath& one : unused->paths) {
+            if (!is_device_in_use(session->found, one.device)) question.choices.push_back(one.path);
+        }
     }
     const Answer answer = co_await session->dialog.ask(question);
     if (!answer.is_yes) {
