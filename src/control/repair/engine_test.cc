@@ -487,6 +487,20 @@ TEST(RepairEngine, TheMountPointOfADeadDiskIsSuggestedOnlyWithANewDevice) {
     }
 }
 
+TEST(RepairEngine, ANodeThatSomebodyElseStartsIsAwaited) {
+    ScriptedNode node;
+    node.refuse_starts(Reason::kNone);
+    node.is_locked = true;
+    EXPECT_TRUE(node.run().summary.contains("holds the lock"));
+
+    node.events.clear();
+    node.on_wait = [&node, answers_at = node.now + seconds(6)] {
+        if (node.now >= answers_at) node.process.state = NodeProcess::State::kServing;
+    };
+    EXPECT_EQ(node.run().verdict, Verdict::kWell);
+    EXPECT_EQ(node.events, Events{"start"});
+}
+
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {
     ScriptedNode node;
     node.raise(AlarmId::kShardsBeyondRepair);

@@ -18,6 +18,15 @@ namespace {
 // A node that ends each time after it has started is not started for ever.
 constexpr int kMostStartsWithoutStep = 3;
 
+// A node that somebody else starts locks its disks before it answers on its control socket.
+constexpr runtime::Micros kLongestSilentStart = std::chrono::seconds(30);
+
+// Whether a start was refused because another process has the disks, or has just begun to answer.
+bool may_be_starting(const Error& refusal) {
+    return refusal.reason == Reason::kNone &&
+           (refusal.code == Code::kConflict || refusal.code == Code::kUnsupported);
+}
+
 std::string loss_text(const Cost& cost) {
     const std::string count = cost.objects ? base::count_text(*cost.objects, "version") : "";
     switch (cost.loss) {
@@ -64,6 +73,7 @@ Task<Result<void>> Session::look() {
 
 // If the node stays stopped, `found.process` gets the reason and the text of the refusal.
 Task<Result<void>> Session::observe_or_start() {
+    const runtime::Micros began = now;
     while (true) {
         CO_TRY_ASSIGN(found.process, co_await environment->observe());
         if (!found.is_stopped() || mode == Mode::kDryRun) co_return Result<void>{};
@@ -74,6 +84,10 @@ Task<Result<void>> Session::observe_or_start() {
         }
         tell(Notice::Kind::kProgress, "Starting the node");
         const Result<void> started = co_await environment->start(false);
+        if (!started && may_be_starting(started.error()) && now - began < kLongestSilentStart) {
+            CO_TRY(co_await await_other_process());
+            if (!is_interrupted) continue;
+        }
         if (!started) {
             found.process.reason = started.error().reason;
             found.process.text = started.error().context;
@@ -85,6 +99,21 @@ Task<Result<void>> Session::observe_or_start() {
         progressed_at_ = now;
         examined_.reset();
     }
+}
+
+// It only looks, because another start could take a lock that the process is about to need.
+Task<Result<void>> Session::await_other_process() {
+    for (const runtime::Micros began = now; now - began < kSettlingTime;) {
+        tell(Notice::Kind::kProgress, "Waiting for another hamster process, which may be the node");
+        const bool goes_on = co_await wait(kLookInterval);
+        if (!goes_on) break;
+        CO_TRY_ASSIGN(const NodeProcess process, co_await environment->observe());
+        if (process.state == NodeProcess::State::kStopped) continue;
+        changed_at_ = now;
+        progressed_at_ = now;
+        break;
+    }
+    co_return Result<void>{};
 }
 
 Task<void> Session::read_status() {

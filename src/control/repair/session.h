@@ -103,6 +103,7 @@ class Session {
     runtime::Task<Result<boost::json::value>> call_json(std::string route,
                                                         boost::json::value request);
     runtime::Task<Result<void>> observe_or_start();
+    runtime::Task<Result<void>> await_other_process();
     runtime::Task<void> read_status();
     runtime::Task<void> examine_disks();
 

@@ -81,6 +81,7 @@ class ScriptedNode final : public Environment {
 
     runtime::Task<Result<void>> start(bool accepts_lost_segments) override {
         happen(accepts_lost_segments ? "start without segments" : "start");
+        if (is_locked) co_return fail(Code::kConflict, "another process holds the lock");
         if (obstacle != Reason::kNone)
             co_return fail(Code::kPrecondition, obstacle, "it is broken");
         process.state = State::kServing;
@@ -120,6 +121,7 @@ class ScriptedNode final : public Environment {
     NodeProcess process{.state = State::kServing};
     Reason obstacle = Reason::kNone;
     bool can_stop = true;
+    bool is_locked = false;  // by a process that does not answer
     admin::Status status;
     OfflineReport report;
     std::string bad_path;
