@@ -25,13 +25,25 @@ constexpr std::size_t kMostProblemsTold = 5;
 // A node without a leader takes seconds to answer, which the sum of the waits does not include.
 constexpr runtime::Micros kLeaderlessLookInterval = std::chrono::seconds(5);
 
-constexpr std::string_view kAfterDeclinedLoss =
-    "Only a step that can lose something is left. Look for another copy of the data first, or "
-    "run `hamster repair` again and accept the loss.";
-
 constexpr std::string_view kAfterConversion =
     "The objects are converted, but their old shards are not deleted yet. Leave the node running "
     "for some minutes, and run `hamster repair` again.";
+
+// The remarks with which an advice begins say how to lose nothing.
+std::string text_after_declined_loss(const Problem& problem) {
+    std::string remarks;
+    for (const admin::RepairStep& step : problem.planned.steps) {
+        if (!step.remedy.empty()) break;
+        remarks += step.text + " ";
+    }
+    if (!remarks.empty()) {
+        return remarks +
+               "Then run `hamster repair` again. If you cannot do that, only a step that can lose "
+               "something is left.";
+    }
+    return "Only a step that can lose something is left. Look for another copy of the data first, "
+           "or run `hamster repair` again and accept the loss.";
+}
 
 // The whole text has been told as a problem already.
 std::string first_sentence_of(const Problem& problem) {
@@ -97,7 +109,8 @@ Task<Outcome> RepairLoop::run() {
                 choice.next = problem->as_next();
                 if (problem->is(admin::AlarmId::kLayoutStuck) && found.awaits_collection())
                     choice.next->text = kAfterConversion;
-                if (session_.dialog.has_declined_loss()) choice.next->text = kAfterDeclinedLoss;
+                if (session_.dialog.has_declined_loss())
+                    choice.next->text = text_after_declined_loss(*problem);
             }
             co_return unfinished(std::move(choice.next));
         }

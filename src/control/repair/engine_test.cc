@@ -501,6 +501,21 @@ TEST(RepairEngine, ANodeThatSomebodyElseStartsIsAwaited) {
     EXPECT_EQ(node.events, Events{"start"});
 }
 
+TEST(RepairEngine, AMetadataBackupFromBeforeTheRecoveredStateIsNotNamed) {
+    for (const bool is_older : {true, false}) {
+        ScriptedNode node;
+        node.raise(AlarmId::kRecoveryUnfinished);
+        node.status.here.recovered_to = "2027-01-02T00:00:00.000Z";
+        node.status.here.metadata_backup.emplace().time =
+            is_older ? "2027-01-01T00:00:00.000Z" : "2027-01-03T00:00:00.000Z";
+        node.report.unknown_shards = 7;
+        node.agree_to({Topic::kNothingNewer});
+        node.run();
+        ASSERT_TRUE(node.has_asked(Topic::kAcceptLoss));
+        EXPECT_EQ(node.questions.back().facts.contains("the backup of the metadata"), !is_older);
+    }
+}
+
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {
     ScriptedNode node;
     node.raise(AlarmId::kShardsBeyondRepair);
@@ -550,7 +565,7 @@ TEST(RepairEngine, ADiskThatOnlyLacksSegmentsIsKept) {
 TEST(RepairEngine, AnIncompleteCopyIsNotAcceptedWithoutNamingItsOriginal) {
     ScriptedNode node;
     node.refuse_starts(Reason::kIncompleteCopy);
-    node.run();
+    EXPECT_TRUE(next_of(node.run()).text.starts_with("Copy it again"));
     ASSERT_EQ(node.questions.size(), 1U);
     EXPECT_TRUE(node.questions[0].facts.contains("copy it again"));
 }

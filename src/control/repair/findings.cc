@@ -225,7 +225,10 @@ std::string Findings::other_copies_text() const {
         copies.push_back(fmt::format("the backup {} at {}, of {}", backup.name, backup.place,
                                      backup.last_complete->moment.value_or("an unknown time")));
     }
-    if (here.metadata_backup)
+    // A backup from before the state that a recovery went back to has none of the later changes.
+    const bool is_too_old = here.metadata_backup && here.recovered_to &&
+                            here.metadata_backup->time <= *here.recovered_to;
+    if (here.metadata_backup && !is_too_old)
         copies.push_back("the backup of the metadata of " + here.metadata_backup->time);
     if (here.site && here.site->role == admin::SiteRole::kFirst) {
         copies.emplace_back("the second site");
@@ -234,7 +237,10 @@ std::string Findings::other_copies_text() const {
     }
     if (const auto down = nodes_down(); !down.empty())
         copies.push_back(fmt::format("the disks of {}", fmt::join(down, ", ")));
-    if (copies.empty()) return "The store knows of no backup and no replica. Keep all its disks.";
+    if (copies.empty()) {
+        return fmt::format("The store knows of no {}backup and no replica. Keep all its disks.",
+                           is_too_old ? "newer " : "");
+    }
     return fmt::format("These may still have what is lost here: {}. Keep all disks either way.",
                        fmt::join(copies, "; "));
 }
