@@ -19,8 +19,10 @@ from repair import (
     DISKS_GONE,
     METADATA_BACKUP,
     NEW_DISK,
+    NO_REPLACEMENT,
     NODES_CANNOT_VOTE,
     NODES_GONE,
+    NOTHING_NEWER,
     ORIGINAL_STOPPED,
     SAVED_KEYS,
     repair,
@@ -256,3 +258,23 @@ def test_a_full_disk_needs_a_person(tmp_path):
         subprocess.run(["sync", "-f", mount], check=True)
         wait_for(node.status, lambda: not alarms(node, "critical"))
         check(node)
+
+
+@pytest.mark.full
+@pytest.mark.long
+def test_one_of_two_nodes_goes_on_alone(tmp_path):
+    with Cluster(tmp_path, 2) as cluster:
+        cluster.wait_profile("1+1")
+        founder, last = cluster.nodes
+        stored = recovery_steps.fill(last)
+        founder.kill()
+        assert last.stop() == 0
+
+        agreed = dict.fromkeys([NODES_CANNOT_VOTE, NO_REPLACEMENT, NOTHING_NEWER], "y")
+        run = repair(last, TO_THE_END | agreed)
+        assert run.has_run(f"hamster remove {founder.name} -lost"), run.text
+        assert "hamster optimize" in run.next, run.text
+        assert last.start().verb("optimize").returncode == 0
+        run = repair(last)
+        assert (run.code, run.questions) == (0, []), run.text
+        all_there(last, stored)
