@@ -157,7 +157,7 @@ runtime::Task<Result<void>> Compactor::rewrite_small(SegmentRef segment) {
             auto move = plan_move(*segment, record->header, record->payload, row);
             if (move == nullptr) continue;  // removed or replaced, so damage to it does not matter
             if (!record->payload_ok) {
-                core_->meters.corrupt_slice();
+                core_->meters.corrupt_slice_at(id.blob, segment->id, record->header.offset);
                 core_->record_damaged(move->id);
                 const bool is_unread =
                     touches(window.bad_blocks(), record->header.offset, record->next);

@@ -143,7 +143,7 @@ runtime::Task<Result<base::Buffer>> read_verified(Core* core, ShardId id,
                  unopened->context);
         co_return std::unexpected(*std::move(unopened));
     }
-    core->meters.corrupt_slice();
+    core->meters.corrupt_slice_at(id.blob, tried->segment, tried->offset);
     LOG_ERROR("shards", "{} {}: blob {} slot {} stripe {} in segment {} at {}",
               unread ? "unreadable" : "corrupt",
               tried->kind == Kind::kCommit ? "commit record" : "slice", id.blob.hex(),

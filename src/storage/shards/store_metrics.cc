@@ -39,6 +39,16 @@ void StoreMetrics::corrupt_slice() {
     ++corrupt_;
 }
 
+void StoreMetrics::corrupt_slice_at(const base::BlobId& blob, std::uint32_t segment,
+                                    std::uint32_t offset) {
+    // These take less than a megabyte. Any further place is counted at each read.
+    constexpr std::size_t kMostRemembered = 10'000;
+    const std::scoped_lock lock(counted_mutex_);
+    if (counted_.contains({blob, segment, offset})) return;
+    if (counted_.size() < kMostRemembered) counted_.emplace(blob, segment, offset);
+    corrupt_slice();
+}
+
 void StoreMetrics::poisoned_segment() {
     poisoned_.add();
     ++failed_writes_;

@@ -5,6 +5,9 @@
 
 #include <atomic>
 #include <cstdint>
+#include <mutex>
+#include <set>
+#include <tuple>
 
 #include "base/metrics.h"
 #include "shards/store.h"
@@ -20,6 +23,8 @@ class StoreMetrics {
     void wrote_unsynced(std::uint64_t bytes) { written_.add(bytes); }
     void compacted(std::uint64_t bytes) { compacted_ += bytes; }
     void corrupt_slice();
+    // Counts the record at this place only once, however often it is read.
+    void corrupt_slice_at(const base::BlobId& blob, std::uint32_t segment, std::uint32_t offset);
     // Counts a segment file that takes no more writes because one has failed.
     void poisoned_segment();
     void opened_segment() { opened_.add(); }  // one that was closed
@@ -73,6 +78,8 @@ class StoreMetrics {
     std::atomic<std::uint64_t> corrupt_{0};
     std::atomic<std::uint64_t> failed_writes_{0};
     std::atomic<std::uint64_t> compacted_{0};
+    std::mutex counted_mutex_;
+    std::set<std::tuple<base::BlobId, std::uint32_t, std::uint32_t>> counted_;
 };
 
 }  // namespace hamster::shards
