@@ -35,16 +35,21 @@ std::string target_text(const admin::BackupRestoreJob& job) {
 }  // namespace backup_restore_texts
 
 std::string restore_report_text(const admin::BackupRestoreJob& job) {
-    std::string text = fmt::format(
-        "Snapshot {} of {}, by the backup {} of the store {}\n"
-        "  To restore: {}, {}, {} with {}\n"
-        "  {} {} with {}. Here already: {}\n",
-        job.snapshot.substr(0, 8), job.moment, base::escape_for_display(job.backup),
-        base::escape_for_display(job.store.substr(0, 8)), base::count_text(job.buckets, "bucket"),
-        base::count_text(job.users, "user"), base::count_text(job.versions, "version"),
-        base::bytes_text(job.bytes), job.dry_run ? "It would add" : "Added",
-        base::count_text(job.restored, "version"), base::bytes_text(job.restored_bytes),
-        job.present);
+    std::string text =
+        fmt::format("Snapshot {} of {}, by the backup {} of the store {}\n",
+                    job.snapshot.substr(0, 8), job.moment, base::escape_for_display(job.backup),
+                    base::escape_for_display(job.store.substr(0, 8)));
+    text +=
+        job.lost
+            ? fmt::format("  It adds nothing. Both here and in the snapshot: {}\n",
+                          base::count_text(job.present, "version"))
+            : fmt::format(
+                  "  To restore: {}, {}, {} with {}\n"
+                  "  {} {} with {}. Here already: {}\n",
+                  base::count_text(job.buckets, "bucket"), base::count_text(job.users, "user"),
+                  base::count_text(job.versions, "version"), base::bytes_text(job.bytes),
+                  job.dry_run ? "It would add" : "Added", base::count_text(job.restored, "version"),
+                  base::bytes_text(job.restored_bytes), job.present);
     if (job.dry_run && job.present > 0) {
         text += "  It would read those that are here, and repair any that is lost\n";
     }
@@ -68,6 +73,10 @@ std::string restore_verdict_text(const admin::BackupRestoreJob& job) {
                                ? " This is an alarm until the same restore ends complete, "
                                  "or you accept it with `hamster backup restore -cancel`."
                                : "");
+    }
+    if (job.lost) {
+        return "Complete: these versions can be read. `hamster objects -lost` lists any lost ones "
+               "that the snapshot lacks.";
     }
     if (!job.key.empty()) {
         return fmt::format("Complete: {} has the snapshot's content.",

@@ -71,6 +71,7 @@ Result<BackupRestoreRequest> request_of(const Args& args) {
                                  .key = args.value("key").value_or(""),
                                  .as = args.value("as").value_or(""),
                                  .overwrite = args.is_on("overwrite"),
+                                 .lost = args.is_on("lost"),
                                  .ignore_space = args.is_on("ignore-space"),
                                  .dry_run = args.is_on("dry-run")};
     if (!request.key.empty() && !request.prefix.empty()) {
@@ -153,6 +154,7 @@ bool is_running_as_asked(const BackupRestoreJob& job, const BackupRestoreRequest
            (request.name.empty() ? job.from == request.from : job.backup == request.name) &&
            job.bucket == request.bucket && job.prefix == request.prefix &&
            job.into == request.into && job.key == request.key && job.as == request.as &&
+           job.lost == request.lost &&
            (job.snapshot.empty() || job.snapshot.starts_with(request.snapshot));
 }
 
@@ -310,6 +312,8 @@ constexpr auto kRestoreFlags = with_store_flags(
      needing("key", "-as needs -key", {"as", "KEY", "restore the object under this key", ""}),
      needing("key", "-overwrite needs -key",
              {"overwrite", "", "it may replace an object that no versioning keeps", ""}),
+     needing("bucket", "-lost needs -bucket",
+             {"lost", "", "only repair the versions that cannot be read, and add none", ""}),
      {"ignore-space", "", "begin although the disks seem too small", ""},
      {"dry-run", "", "only show what would be restored", ""},
      excluding("from snapshot bucket ignore-space dry-run cancel", "-watch takes only -id",
@@ -327,7 +331,9 @@ constexpr std::string_view kRestoreLongHelp =
     "  hamster backup restore -from /mnt/usb/hamster -password-file password.txt\n"
     "  hamster backup restore usb -bucket photos -into old-photos\n"
     "  hamster backup restore usb -bucket docs -key offer.xlsx\n"
+    "  hamster backup restore usb -bucket photos -lost\n"
     "\n"
+    "-lost brings back nothing that was deleted since. It ends when its node stops.\n"
     "-key makes one object current again, as a new version, from the newest snapshot that has it.\n"
     "Without versioning, it replaces another object only if you confirm that, or with -overwrite.\n"
     "\n"

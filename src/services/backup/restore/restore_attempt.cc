@@ -265,6 +265,22 @@ Task<Result<void>> restore_all(const RestoreRun* run, Source* source) {
     co_return Result<void>{};
 }
 
+// It changes no setting and no row of a version, so it gives nobody any access. A version is
+// repaired only from one with the same id, date and checksums, whichever bucket has the name now.
+Task<Result<void>> repair_lost_versions(const RestoreRun* run, Source* source) {
+    CO_TRY(begin_position(*run));
+    for (RestoredBucket& bucket : source->buckets) {
+        CO_TRY_ASSIGN(const proto::Bucket here,
+                      run->context->metadata->local_view().existing_bucket(bucket.name));
+        bucket.id = base::BucketId::from_bytes(here.bucket_id()).value_or(base::BucketId{});
+        bucket.owner = here.owner();
+        CO_TRY(co_await check_prefix_matches(run, &bucket));
+        CO_TRY(co_await restore_versions(run, &bucket));
+    }
+    auto is_there = co_await check_source_is_there(run, source);
+    co_return is_there;
+}
+
 Task<Result<void>> restore_from(RestoreRun* run, OpenRepository* open) {
     Source source;
     CO_TRY_ASSIGN(source.all, co_await list_snapshots(run));
@@ -280,7 +296,9 @@ Task<Result<void>> restore_from(RestoreRun* run, OpenRepository* open) {
     SharedBodies bodies(open->cache(), &world->pool, world->random.next());
     co_await bodies.forget_all();
     run->bodies = &bodies;
-    auto done = co_await restore_all(run, &source);
+    auto work = run->order->scope.only_lost ? repair_lost_versions(run, &source)
+                                            : restore_all(run, &source);
+    auto done = co_await std::move(work);
     run->bodies = nullptr;
     co_await bodies.forget_all();
     co_return done;

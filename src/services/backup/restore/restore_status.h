@@ -22,6 +22,9 @@ struct RestoreScope {
     std::string key{};
     std::string as_key{};     // empty: the object keeps its key
     bool overwrites = false;  // it may replace an object that no versioning keeps
+    // It only repairs versions that are here and cannot be read, and adds nothing. Such a restore
+    // is never stored: the alarm about lost objects lasts until its work is done.
+    bool only_lost = false;
 
     bool operator==(const RestoreScope&) const = default;
 };

@@ -61,6 +61,10 @@ Result<void> check_restore_scope(const RestoreScope& scope) {
     if (!scope.key.empty() && !scope.prefix.empty()) {
         return fail(Code::kInvalid, "give either a key or a prefix");
     }
+    if (scope.only_lost && (scope.bucket.empty() || !(scope.into + scope.key).empty())) {
+        return fail(Code::kInvalid,
+                    "a repair of lost versions needs a bucket, and takes no key and no new name");
+    }
     if (scope.key.empty() && (!scope.as_key.empty() || scope.overwrites)) {
         return fail(Code::kInvalid, "only a single key can be renamed, or overwrite another");
     }
@@ -100,7 +104,8 @@ Task<Result<RestoreStatus>> Restorer::begin(RestoreParameters order, meta::Group
     if (is_busy || is_storing_ || runs_unstored()) co_return restorers::another_is_running();
     base::RequestId id;
     context_->keys->fill(id.raw);
-    if (order.is_dry_run || level.level() < meta::kTracksRepositoriesFrom) {
+    if (order.is_dry_run || order.scope.only_lost ||
+        level.level() < meta::kTracksRepositoriesFrom) {
         unstored_after_ = earlier.empty() ? 0 : earlier.back().number();
         co_return begin_unstored(std::move(order), id.hex());
     }

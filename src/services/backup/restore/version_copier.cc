@@ -70,8 +70,10 @@ class BucketCopier {
         std::shared_ptr<ChunkEnd> last_end;
         while (outcome_) {
             auto page = co_await reader->next();
-            // The comparison comes to the same damage, and names it.
             if (!page && page.error().code == Code::kCorrupt) {
+                // Any other restore ends with a comparison, which names this damage.
+                if (run_->order->scope.only_lost)
+                    run_->differs("The catalog is damaged, and " + page.error().context);
                 run_->hold_position();
                 run_->job->advance();
                 if (outcome_) outcome_ = run_->check_goes_on();
@@ -174,7 +176,8 @@ class BucketCopier {
         const std::string name(meta::name_of(saved.version()).view());
         // The writer would update the tags and locks of a version that exists, or replace it.
         CO_TRY_ASSIGN(const auto here, existing_version_of(saved));
-        if (here && is_same(here, saved)) {
+        if (run_->order->scope.only_lost && !is_same(here, saved)) co_return Result<void>{};
+        if (here && is_same(here, saved) && !run_->order->is_dry_run) {
             chunk->end->last_here = name;
             CO_TRY(co_await repairer_.make_readable(&saved, &*here));
             co_return Result<void>{};

@@ -41,6 +41,7 @@ BackupRestoreJob job_of(const meta::View& view, const backup::RestoreStatus& sta
             .as = status.scope.as_key,
             .dry_run = status.is_dry_run,
             .would_overwrite = status.would_overwrite,
+            .lost = status.scope.only_lost,
             .doing = base::as_valid_utf8(status.doing),
             .error = is_cancelled ? "it was cancelled" : base::as_valid_utf8(status.error),
             .snapshot = status.snapshot,
@@ -153,7 +154,8 @@ Task<Result<LastBackupRestore>> begin_backup_restore(BackupRestoreCall* node,
                                               .into = request.into,
                                               .key = request.key,
                                               .as_key = request.as,
-                                              .overwrites = request.overwrite},
+                                              .overwrites = request.overwrite,
+                                              .only_lost = request.lost},
                                     .is_dry_run = request.dry_run,
                                     .caller = node->caller()};
     // The audit record of this operation has the arguments, so the record of each restored version

@@ -27,6 +27,7 @@ struct BackupRestoreJob {
     std::string as{};
     bool dry_run = false;
     bool would_overwrite = false;
+    bool lost = false;
     std::string doing{};
     std::string error{};
     std::string snapshot{};
@@ -57,6 +58,7 @@ struct BackupRestoreJob {
                 {"key", &key, "Only this object, which becomes the current version."},
                 {"as", &as, "Its key here, if it is another."},
                 {"would_overwrite", &would_overwrite, "Of a dry run: it needs `overwrite`."},
+                {"lost", &lost, "It only repairs versions that cannot be read.", kIfSet},
                 {"dry_run", &dry_run, "It changes nothing, and says what a restore would do."},
                 {"doing", &doing, "What it is doing now, for people."},
                 {"error", &error, "Why it has failed, or why it cannot go on for now."},
@@ -107,6 +109,7 @@ struct BackupRestoreRequest {
     std::string key{};
     std::string as{};
     bool overwrite = false;
+    bool lost = false;
     bool ignore_space = false;
     bool dry_run = false;
     Fields fields() {
@@ -122,6 +125,7 @@ struct BackupRestoreRequest {
                 {"key", &key, "With `bucket`: make this object current again.", kIfSet},
                 {"as", &as, "With `key`: its key here.", kIfSet},
                 {"overwrite", &overwrite, "With `key`: it may replace an object for good.", kIfSet},
+                {"lost", &lost, "With `bucket`: only repair lost versions, and add none.", kIfSet},
                 {"ignore_space", &ignore_space, "Begin although the disks seem too small.", kIfSet},
                 {"dry_run", &dry_run, "Only say what would be restored."}};
     }
