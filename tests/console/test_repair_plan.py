@@ -73,7 +73,8 @@ def test_only_steps_that_can_apply_are_shown_and_each_once(damaged, open_console
     screen = console.page.get_by_role("region", name="Alarms").inner_text()
     for text in screen, damaged.verb("repair", "-dry-run").stdout:
         assert text.count("hamster accept-loss -all") == 1, text
-        assert "Restore the buckets of lost objects" in text
+        assert "List the objects with" in text
+        assert "hamster backup restore" not in text  # This store has no backup.
         for step in "Start the nodes", "Bring back the disks", "remove NODE", "remove DISK":
             assert step not in text
     console.page.close()

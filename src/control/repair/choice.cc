@@ -36,17 +36,6 @@ std::string instruction_for(const Problem& problem, std::size_t index) {
     return admin::with_subject(std::move(text), *problem.kind, problem.planned.alarm.subject);
 }
 
-std::string restore_instruction(const admin::Status& status, const UnreadableCount& unreadable) {
-    const auto& backups = status.here.backups;
-    const auto newest = std::ranges::max_element(backups, {}, [](const admin::BackupInfo& one) {
-        return one.last_complete ? one.last_complete->ended : "";
-    });
-    std::string text = fmt::format("The backup {} may have the lost objects.", newest->name);
-    for (const std::string& bucket : unreadable.lost_buckets)
-        text += fmt::format(" Run `hamster backup restore {} -bucket {}`.", newest->name, bucket);
-    return text + " That also brings back what was deleted there since the backup.";
-}
-
 NextAction task_for_person(const Session& session, const Problem& problem, std::size_t index,
                            Remedy remedy) {
     const Findings& found = session.found;
@@ -63,8 +52,6 @@ NextAction task_for_person(const Session& session, const Problem& problem, std::
     }
     if (remedy == Remedy::kCopyDisk)
         next.text = fmt::format("{} can still be read. {}", next.disk.path, next.text);
-    if (remedy == Remedy::kRestoreLostObjects && found.status && session.unreadable)
-        next.text = restore_instruction(*found.status, *session.unreadable);
     if (remedy == Remedy::kReplaceNode) {
         next.text = fmt::format(
             "Replace {} with a new node. Get a token with `hamster token` on a node that works, "

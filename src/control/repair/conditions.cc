@@ -92,12 +92,12 @@ bool remedy_applies(const Session& session, const Problem& problem, Remedy remed
                    (found.status && std::ranges::any_of(found.status->here.second_senders,
                                                         &admin::SecondSender::is_this_store));
         case Remedy::kRestoreLostObjects:
-            return has_lost_objects && found.status &&
-                   std::ranges::any_of(found.status->here.backups, [](const auto& backup) {
-                       return backup.last_complete.has_value();
-                   });
+            return found.has_leader() && found.status &&
+                   admin::circumstances_of(*found.status).may_have_backup;
+        case Remedy::kListLostObjects:
+            return found.has_leader() && !session.awaits_backup;
         case Remedy::kAcceptLostObjects:
-            return has_lost_objects;
+            return has_lost_objects && !session.awaits_backup;
         case Remedy::kRemoveLostDisk:
             return found.has_leader() && !disks_to_give_up(found).empty() && !may_bring_back;
         case Remedy::kRemoveLostNode:
@@ -105,7 +105,6 @@ bool remedy_applies(const Session& session, const Problem& problem, Remedy remed
             return problem.is(admin::AlarmId::kNodeDown) ? may_do_without_nodes(found)
                                                          : !nodes_to_give_up(found).empty();
         case Remedy::kScrub:
-        case Remedy::kListLostObjects:
         case Remedy::kRestoreHistory:
         case Remedy::kReleaseBuckets:
         case Remedy::kAcceptTime:
@@ -206,6 +205,8 @@ bool step_applies(const Session& session, const Problem& problem, const base::Ad
 }
 
 bool step_is_due(const Session& session, const Problem& problem, const base::AdviceStep& step) {
+    // No wait brings a lost version back, and this step leaves all others as they are.
+    if (step.remedy == Remedy::kRestoreLostObjects) return true;
     // Shards are given up only when no more of them are being rebuilt.
     if (step.loss == base::Loss::kMissingShards && session.found.status &&
         session.standstill() < kPatience)

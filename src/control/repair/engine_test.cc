@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "admin/ops/backups/backup_restore.h"
 #include "admin/ops/second_history.h"
 #include "admin/ops/unsafe_objects.h"
 #include "repair/testing/scripted_node.h"
@@ -67,6 +68,24 @@ void list_one_object(ScriptedNode* node, admin::ObjectState state) {
     node->answer("POST /v1/objects/unsafe",
                  admin::UnsafePage{
                      .objects = {{.bucket = "b", .key = "k", .version_id = "v", .state = state}}});
+}
+
+// The backup usb has run in February. One version is lost, and the backup's disk is unplugged.
+void lose_object_written(ScriptedNode* node, std::string modified) {
+    node->raise(AlarmId::kShardsBeyondRepair);
+    node->answer("POST /v1/objects/unsafe",
+                 admin::UnsafePage{.objects = {{.bucket = "b",
+                                                .key = "k",
+                                                .version_id = "v",
+                                                .state = admin::ObjectState::kLost,
+                                                .modified = std::move(modified)}}});
+    node->status.here.backups = {
+        {.name = "usb",
+         .place = "/usb",
+         .last_complete = admin::BackupRunInfo{.moment = "2027-02-01T00:00:00.000Z"}}};
+    const admin::BackupRestoreJob failed{.state = admin::BackupRestoreState::kFailed,
+                                         .error = "there is no repository"};
+    node->answer("POST /v1/backups/restore/begin", admin::LastBackupRestore{.restore = failed});
 }
 
 void show_history(ScriptedNode* node, std::string_view state, std::uint64_t failed_count = 0) {
@@ -516,13 +535,53 @@ TEST(RepairEngine, AMetadataBackupFromBeforeTheRecoveredStateIsNotNamed) {
     }
 }
 
+TEST(RepairEngine, LostObjectsComeFromTheBackupWithoutAQuestion) {
+    ScriptedNode node;
+    lose_object_written(&node, "2027-01-01T00:00:00.000Z");
+    const admin::BackupRestoreJob done{.state = admin::BackupRestoreState::kComplete,
+                                       .repaired = 1};
+    node.answer("POST /v1/backups/restore/begin", admin::LastBackupRestore{.restore = done});
+    node.effects["POST /v1/backups/restore/begin"] = [&node] { node.end_alarms(); };
+    EXPECT_EQ(node.run(Mode::kUnattended).verdict, Verdict::kWell);
+    EXPECT_TRUE(node.requests.at("POST /v1/backups/restore/begin").contains(R"("lost":true)"));
+}
+
+TEST(RepairEngine, ABackupThatCannotHaveTheLostObjectsIsNotNamed) {
+    for (const bool is_too_old : {true, false}) {
+        ScriptedNode node;
+        lose_object_written(&node, is_too_old ? "2027-03-01T00:00:00.000Z" : "");
+        if (!is_too_old) node.status.here.backups[0].left_out = {"b"};
+        node.run();
+        EXPECT_FALSE(node.has_done("POST /v1/backups/restore/begin"));
+        ASSERT_TRUE(node.has_asked(Topic::kAcceptLoss));
+        EXPECT_FALSE(node.questions.back().facts.contains("usb"));
+    }
+}
+
+TEST(RepairEngine, ABackupFromBeforeTheRecoveredStateIsNoCopyOfLaterObjects) {
+    ScriptedNode node;
+    node.raise(AlarmId::kRecoveryUnfinished);
+    node.status.here.recovered_to = "2027-01-02T00:00:00.000Z";
+    node.status.here.backups = {
+        {.name = "usb",
+         .last_complete = admin::BackupRunInfo{.moment = "2027-01-01T00:00:00.000Z"}}};
+    node.report.unknown_shards = 7;
+    node.agree_to({Topic::kNothingNewer});
+    node.run();
+    ASSERT_TRUE(node.has_asked(Topic::kAcceptLoss));
+    EXPECT_FALSE(node.questions.back().facts.contains("the backup usb"));
+    EXPECT_TRUE(node.questions.back().facts.contains("`hamster backup list usb`"));
+}
+
 TEST(RepairEngine, ABackupIsOfferedBeforeALossIsAccepted) {
     ScriptedNode node;
-    node.raise(AlarmId::kShardsBeyondRepair);
-    list_one_object(&node, admin::ObjectState::kLost);
-    node.status.here.backups = {{.name = "usb", .last_complete = admin::BackupRunInfo()}};
+    lose_object_written(&node, "2027-01-01T00:00:00.000Z");
     node.agree_to({Topic::kAcceptLoss});
-    EXPECT_TRUE(next_of(node.run()).text.contains("`hamster backup restore usb -bucket b`"));
+    for (const Mode mode : {Mode::kUnattended, Mode::kInteractive}) {
+        EXPECT_TRUE(
+            next_of(node.run(mode)).text.contains("Plug in its disk, and mount it so that /usb"));
+        EXPECT_EQ(node.now, runtime::Micros());
+    }
     EXPECT_FALSE(node.has_asked(Topic::kAcceptLoss));
 
     node.agree_to({Topic::kDidNotHelp});
@@ -673,10 +732,12 @@ Names planned_remedies(ScriptedNode* node) {
 TEST(RepairPlan, StepsForNodesAndDisksNeedOneThatIsDown) {
     ScriptedNode node;
     node.raise(AlarmId::kShardsBeyondRepair);
+    EXPECT_EQ(planned_remedies(&node), (Names{"list_lost_objects", "accept_lost_objects"}));
+    node.status.here.backups = {{.name = "usb", .last_complete = admin::BackupRunInfo()}};
     const Names for_objects{"restore_lost_objects", "list_lost_objects", "accept_lost_objects"};
     EXPECT_EQ(planned_remedies(&node), for_objects);
     EXPECT_TRUE(
-        admin::plan_repair(node.status).problems.at(0).steps.at(1).text.starts_with("Restore"));
+        admin::plan_repair(node.status).problems.at(0).steps.at(1).text.starts_with("Repair"));
 
     node.add_member("n2");
     EXPECT_EQ(planned_remedies(&node), for_objects);

@@ -61,6 +61,15 @@ NextAction Problem::as_next() const {
     return next;
 }
 
+bool AtStake::may_be_in(const admin::BackupInfo& backup) const {
+    const auto is_copied = [&backup](const std::string& bucket) {
+        return (backup.buckets.empty() || std::ranges::contains(backup.buckets, bucket)) &&
+               !std::ranges::contains(backup.left_out, bucket);
+    };
+    return backup.last_complete && backup.last_complete->moment.value_or(since) >= since &&
+           (buckets.empty() || std::ranges::any_of(buckets, is_copied));
+}
+
 void Findings::set_status(admin::Status seen) {
     admin::RepairPlan made = admin::plan_repair(seen);
     status = std::move(seen);
@@ -213,15 +222,24 @@ bool Findings::awaits_collection() const {
     });
 }
 
-std::string Findings::other_copies_text() const {
+std::string Findings::other_copies_text(const AtStake& stake) const {
     if (!status) {
         return "If you have a backup or a second site, restoring it into a new store may lose "
                "less. Keep these disks either way.";
     }
     const admin::NodeStatus& here = status->here;
     std::vector<std::string> copies;
+    std::string later_runs;
     for (const admin::BackupInfo& backup : here.backups) {
-        if (!backup.last_complete) continue;
+        if (!stake.may_be_in(backup)) {
+            // Metadata that went back has forgotten the runs since then.
+            if (here.recovered_to) {
+                later_runs += fmt::format(
+                    " `hamster backup list {}` shows whether that backup has run after {}.",
+                    backup.name, *here.recovered_to);
+            }
+            continue;
+        }
         copies.push_back(fmt::format("the backup {} at {}, of {}", backup.name, backup.place,
                                      backup.last_complete->moment.value_or("an unknown time")));
     }
@@ -238,11 +256,12 @@ std::string Findings::other_copies_text() const {
     if (const auto down = nodes_down(); !down.empty())
         copies.push_back(fmt::format("the disks of {}", fmt::join(down, ", ")));
     if (copies.empty()) {
-        return fmt::format("The store knows of no {}backup and no replica. Keep all its disks.",
-                           is_too_old ? "newer " : "");
+        return fmt::format("The store knows of no {}backup{} and no replica. Keep all its disks.{}",
+                           is_too_old ? "newer " : "",
+                           here.backups.empty() ? "" : " that can have this,", later_runs);
     }
-    return fmt::format("These may still have what is lost here: {}. Keep all disks either way.",
-                       fmt::join(copies, "; "));
+    return fmt::format("These may still have what is lost here: {}. Keep all disks either way.{}",
+                       fmt::join(copies, "; "), later_runs);
 }
 
 std::string disks_text(const std::vector<DiskName>& disks) {

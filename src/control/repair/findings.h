@@ -39,6 +39,14 @@ struct Backlog {
     auto operator<=>(const Backlog&) const = default;
 };
 
+// What is known of the objects that are lost, or that a step gives up.
+struct AtStake {
+    std::string since{};                 // none was written before this time; ISO 8601, or empty
+    std::vector<std::string> buckets{};  // empty: any
+    // False if the backup leaves their buckets out, or has not run since they were written.
+    [[nodiscard]] bool may_be_in(const admin::BackupInfo& backup) const;
+};
+
 struct Findings {
     NodeProcess process{};
     std::optional<admin::Status> status{};
@@ -82,7 +90,7 @@ struct Findings {
     // collected.
     [[nodiscard]] bool awaits_collection() const;
     // Sentences about the backups, sites and nodes that may have what a step gives up.
-    [[nodiscard]] std::string other_copies_text() const;
+    [[nodiscard]] std::string other_copies_text(const AtStake& stake) const;
 };
 
 // Such as "n1/d3 (/mnt/disk3), n1/d4 (/mnt/disk4)".

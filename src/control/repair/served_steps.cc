@@ -296,6 +296,8 @@ StepTask take_served_step(Session* session, const Problem* problem, Remedy remed
             return promote_this_site(session, here.site.value_or(admin::SiteStatus()));
         case Remedy::kVerifySite:
             return verify_other_site(session, problem, here);
+        case Remedy::kRestoreLostObjects:
+            return restore_lost_objects(session);
         case Remedy::kListLostObjects:
             return list_lost_objects(session);
         case Remedy::kRemoveLostDisk:

@@ -124,7 +124,7 @@ Task<void> Session::read_status() {
         co_return;
     }
     found.set_status(std::move(*status));
-    other_copies_ = found.other_copies_text();
+    last_served_ = found;
     const auto is_about_disk = [this](const Problem& problem) {
         return problem.planned.alarm.subject.starts_with(found.node() + "/");
     };
@@ -203,9 +203,17 @@ void Session::note_change() {
 
 Task<bool> Session::accepts_loss(base::Remedy remedy, Cost cost, std::string facts) {
     Question question{.topic = Topic::kAcceptLoss, .remedy = remedy, .cost = std::move(cost)};
+    const Findings& seen = last_served_ ? *last_served_ : found;
+    AtStake stake{.since = question.cost.since};
+    if (question.cost.loss == base::Loss::kUnknownShards && seen.status)
+        stake.since = seen.status->here.recovered_to.value_or("");
+    if (remedy == base::Remedy::kAcceptLostObjects && unreadable) {
+        stake.since = unreadable->oldest_lost;
+        for (const auto& [bucket, count] : unreadable->lost_by_bucket)
+            stake.buckets.push_back(bucket);
+    }
     question.facts =
-        fmt::format("{}\n{}\n{}", other_copies_.empty() ? found.other_copies_text() : other_copies_,
-                    facts, loss_text(question.cost));
+        fmt::format("{}\n{}\n{}", seen.other_copies_text(stake), facts, loss_text(question.cost));
     co_return co_await dialog.confirm(std::move(question));
 }
 

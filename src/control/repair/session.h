@@ -42,9 +42,10 @@ struct Attempts {
 
 // The versions that cannot be read.
 struct UnreadableCount {
-    std::uint64_t unavailable = 0;            // their shards may be on nodes or disks that are down
-    std::uint64_t lost = 0;                   // and their loss is not accepted yet
-    std::vector<std::string> lost_buckets{};  // the first of them
+    std::uint64_t unavailable = 0;  // their shards may be on nodes or disks that are down
+    std::uint64_t lost = 0;         // and their loss is not accepted yet
+    std::map<std::string, std::uint64_t> lost_by_bucket{};
+    std::string oldest_lost{};  // when the first of these was written; empty if that is not known
     std::vector<std::string> examples{};
 };
 
@@ -98,6 +99,10 @@ class Session {
     bool has_started_node = false;  // at any time in this run
     std::vector<TakenStep> steps;
     std::optional<UnreadableCount> unreadable;  // if they were listed since the last change
+    // By backup and bucket: how many lost versions a restore has left. More call for another one.
+    std::map<std::pair<std::string, std::string>, std::uint64_t> lost_after_restore;
+    // A backup that may have lost versions cannot be read, and the person has not given it up.
+    bool awaits_backup = false;
 
   private:
     runtime::Task<Result<boost::json::value>> call_json(std::string route,
@@ -112,7 +117,7 @@ class Session {
     // Those since the last change. One that comes back, as with a leader that comes and goes, is no
     // progress.
     std::set<Backlog> backlogs_;
-    std::string other_copies_;  // as of the last status
+    std::optional<Findings> last_served_;  // the last look that had a status
     int starts_since_step_ = 0;
     std::optional<OfflineReport> examined_;  // since the last change
     std::map<std::string, runtime::Micros> first_seen_;

@@ -39,6 +39,8 @@ StepTask take_stopped_step(Session* session, base::Remedy remedy, base::AdviceSt
 StepTask take_served_step(Session* session, const Problem* problem, base::Remedy remedy);
 
 // Those of them that are about objects which cannot be read (lost_objects.cc).
+// Repairs them in place from each backup that may have them. It adds no version.
+StepTask restore_lost_objects(Session* session);
 StepTask list_lost_objects(Session* session);
 StepTask remove_lost_disks(Session* session);
 StepTask remove_lost_nodes(Session* session);

@@ -122,7 +122,8 @@ std::string_view words_for(Remedy remedy) {
         case Remedy::kPromoteSite:
             return "run `hamster site promote` here";
         case Remedy::kRestoreLostObjects:
-            return "restore the buckets of lost objects with `hamster backup restore`";
+            return "repair the lost objects from a backup, if there is one, with `hamster backup "
+                   "restore NAME -bucket BUCKET -lost`";
         case Remedy::kRemoveLostDisk:
             return "give up the disks that are down with `hamster disk remove DISK -lost`";
         case Remedy::kRemoveLostNode:

@@ -54,9 +54,8 @@ constexpr auto kRemedyRows = [] {
         {kResetDates, "reset_dates", "hamster reset-dates"},
         {kVerifySite, "verify_site", "hamster site verify"},
         {kPromoteSite, "promote_site", "hamster site promote"},
-        // The restore of a bucket also brings back what was deleted since the backup, and only a
-        // person can tell whether that is wanted.
-        for_person(kRestoreLostObjects, "restore_lost_objects"),
+        {kRestoreLostObjects, "restore_lost_objects",
+         "hamster backup restore NAME -bucket BUCKET -lost"},
         {kRemoveLostDisk, "remove_lost_disk", "hamster disk remove DISK -lost"},
         {kRemoveLostNode, "remove_lost_node", "hamster remove NODE -lost"},
         {kAcceptLostObjects, "accept_lost_objects", "hamster accept-loss -all"},
@@ -192,6 +191,8 @@ runtime::Task<Result<RepairPlan>> get_repair_plan(WholeNodeCall* call, Nothing r
 
 Circumstances circumstances_of(const Status& status) {
     Circumstances seen;
+    seen.may_have_backup = std::ranges::any_of(
+        status.here.backups, [](const BackupInfo& one) { return one.last_complete.has_value(); });
     if (!status.cluster) return seen;
     const ClusterStatus& cluster = *status.cluster;
     if (!cluster.view || cluster.view->members.empty()) {
@@ -216,6 +217,7 @@ bool can_apply(const base::AdviceStep& step, const Circumstances& seen) {
     const bool may_be_alone = seen.is_alone.value_or(true);
     const bool may_have_peers = !seen.is_alone.value_or(false);
     if (step.when == kItStaysAlone || step.when == kDiskBrokenAlone) return may_be_alone;
+    if (step.remedy == kRestoreLostObjects) return seen.may_have_backup;
     if (step.remedy == kStartNodes || step.remedy == kRemoveLostNode)
         return may_have_peers && seen.may_have_node_down;
     if (step.when == kItStaysInCluster || step.when == kVotersLost) return may_have_peers;

@@ -73,6 +73,7 @@ struct Circumstances {
     std::optional<bool> is_alone{};
     bool may_have_node_down = true;
     bool may_have_disk_down = true;
+    bool may_have_backup = true;
 };
 Circumstances circumstances_of(const Status& status);
 // False if `seen` rules the step out. A remark always applies.

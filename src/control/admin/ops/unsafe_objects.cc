@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "admin/declare.h"
+#include "base/encoding.h"
 #include "reconcile/losses/risk_survey.h"
 #include "reconcile/reconciler.h"
 
@@ -28,6 +29,15 @@ OpenEnum<ObjectState> state_at_risk(Risk risk) {
             return ObjectState::kLost;
     }
     return OpenEnum<ObjectState>::named("unknown");
+}
+
+// Returns an empty text if the version has gone since the survey, or its row cannot be read.
+std::string date_of_lost_version(const meta::View& view, const reconcile::VersionPlace& place) {
+    const auto bucket = view.bucket(place.bucket);
+    if (!bucket || !*bucket) return {};
+    const auto id = base::BucketId::from_bytes((*bucket)->bucket_id());
+    const auto version = view.version(id.value_or(base::BucketId{}), place.key, place.version);
+    return version && *version ? base::iso8601((*version)->modified_ms()) : "";
 }
 
 }  // namespace
@@ -57,6 +67,9 @@ Task<Result<UnsafePage>> list_unsafe_objects(RepairCall* node, UnsafeRequest req
              .state = state_at_risk(version.risk),
              .accepted = time_if_set(
                  node->metadata->local_view().display_date_of_stamp(version.accepted_ms))});
+        if (version.risk != Risk::kLost) continue;
+        page.objects.back().modified =
+            date_of_lost_version(node->metadata->local_view(), version.place);
     }
     if (const auto& next = judged.next) {
         page.next = ObjectCursor{next->bucket, next->key, next->version.hex()};

@@ -47,6 +47,7 @@ struct UnsafeObject {
     std::uint64_t size = 0;
     OpenEnum<ObjectState> state{};
     std::optional<std::string> accepted{};
+    std::string modified{};
     Fields fields() {
         return {{"bucket", &bucket},
                 {"key", &key, "The key of the object."},
@@ -54,7 +55,8 @@ struct UnsafeObject {
                 {"latest", &latest, "It is the current version of its key."},
                 {"size", &size, "The size of the version in bytes."},
                 {"state", &state, "What is wrong with the version."},
-                {"accepted", &accepted, "When the operator accepted the loss."}};
+                {"accepted", &accepted, "When the operator accepted the loss."},
+                {"modified", &modified, "Of a lost version: when it was written.", kIfSet}};
     }
 };
 struct UnsafePage {
