@@ -118,8 +118,8 @@ repair::Answer answer_truthfully(Site& site, const Site& first, Host& host,
             return {.is_yes = std::ranges::all_of(question.nodes, [&site](const std::string& name) {
                         return is_node_gone_or_stuck(site, name);
                     })};
-        case Topic::kNoReplacement:  // the operator always has a spare machine
-            return {};
+        case Topic::kNoReplacement:
+            return {.is_yes = !site.has_spare_machines};
         case Topic::kOnlyNode:
             return {.is_yes = site.is_alone()};
         case Topic::kDidNotHelp:

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
+#include "admin/ops/members.h"
 #include "admin/ops/second_history.h"
 #include "operator/answers.h"
 
@@ -83,6 +84,11 @@ Task<Result<std::string>> HostEnvironment::call(std::string route, std::string r
     }
     if (route == "POST /v1/history") record_restored_versions(answer);
     if (route == "POST /v1/disks/replace") site_.record_replacement();
+    if (route == "POST /v1/cluster/remove") {
+        CO_TRY_ASSIGN(const auto removal, admin::from_json<admin::Removal>(answer));
+        if (removal.lost) site_.record_removal(removal.lost->node);
+        if (!site_.has_spare_machines) rack_.report.reached("no-spare.node-given-up");
+    }
     co_return boost::json::serialize(answer);
 }
 

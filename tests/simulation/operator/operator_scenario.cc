@@ -28,12 +28,18 @@ struct Shape {
 };
 constexpr std::array<std::string_view, 3> kTopologies = {"machine", "cluster", "sites"};
 
+// Every fourth cluster loses a machine, and its operator has no other one.
+bool lacks_spare_machines(std::uint64_t seed) { return seed % (4 * kTopologies.size()) == 4; }
+
 // One shape for each site. The topologies take turns.
 std::vector<Shape> draw_shapes(std::uint64_t seed) {
     constexpr std::array<Shape, 8> kMachines{
         {{1, 1, 0}, {1, 2, 1}, {1, 2, 1}, {1, 3, 1}, {1, 3, 1}, {1, 4, 1}, {1, 5, 2}, {1, 6, 2}}};
     constexpr std::array<Shape, 4> kClusters{{{3, 1, 1}, {3, 2, 2}, {3, 2, 2}, {5, 1, 2}}};
+    // The last of two nodes needs a recovery, after which the other one is given up, not drained.
+    constexpr std::array<Shape, 4> kWithoutSpares{{{2, 1, 1}, {2, 1, 1}, {3, 1, 1}, {3, 2, 2}}};
     runtime::Prng random = runtime::Prng::split(seed, "shapes");
+    if (lacks_spare_machines(seed)) return {kWithoutSpares[random.below(kWithoutSpares.size())]};
     const Shape machine = kMachines[random.below(kMachines.size())];
     if (seed % kTopologies.size() == 0) return {machine};
     if (seed % kTopologies.size() == 1) return {kClusters[random.below(kClusters.size())]};
@@ -64,6 +70,7 @@ class OperatorRun {
                 "a site of {} machines with {} disks{}{}", shape.machines, shape.disks,
                 rack_.plan.has_fast_dir ? " and a fast directory" : "", rack_.plan.threads.text()));
             Site& site = sites_.emplace_back(Site{.rack = &rack_, .parity = shape.parity});
+            site.has_spare_machines = !lacks_spare_machines(seed.number);
             while (site.hosts.size() < shape.machines)
                 site.hosts.push_back(&rack_.add_host(shape.disks));
             operators_.emplace_back(&site, &sites_.front());
@@ -225,7 +232,7 @@ void OperatorRun::strike() {
                                ? Fault::kDiskDies
                                : static_cast<Fault>(rack_.random.below(kFaultNames.size()));
         writes_.look_up_blobs(first());
-        inject(any_site(), fault);
+        inject(any_site(), i == 0 && !first().has_spare_machines ? Fault::kMachineLost : fault);
         if (rack_.chance(35)) continue;
         rack_.pass(std::chrono::seconds(pick(rack_.random, 1, 8)));
         (void)writes_.write(first(), 2);
@@ -337,17 +344,27 @@ RunResult run_operator_seed(Seed seed, bool verbose) {
 
 const std::set<std::string, std::less<>>& expected_operator_points() {
     static const std::set<std::string, std::less<>> points = [] {
-        std::set<std::string, std::less<>> all = {
-            "clock.ahead",          "clock.behind",
-            "damage.metadata",      "damage.scrubbed",
-            "damage.shard",         "disk.returns",
-            "end.beyond-tolerance", "end.promoted",
-            "end.sites-equal",      "end.within-tolerance",
-            "loss.announced",       "loss.listed",
-            "node.member-waits",    "node.rejoins-without-disks",
-            "repair.dry-run",       "repair.loss-accepted",
-            "repair.person-helps",  "repair.unattended",
-            "repair.well"};
+        std::set<std::string, std::less<>> all = {"clock.ahead",
+                                                  "clock.behind",
+                                                  "damage.metadata",
+                                                  "damage.scrubbed",
+                                                  "damage.shard",
+                                                  "disk.returns",
+                                                  "end.beyond-tolerance",
+                                                  "end.promoted",
+                                                  "end.sites-equal",
+                                                  "end.within-tolerance",
+                                                  "loss.announced",
+                                                  "loss.listed",
+                                                  "node.member-waits",
+                                                  "node.rejoins-without-disks",
+                                                  "repair.dry-run",
+                                                  "repair.loss-accepted",
+                                                  "repair.person-helps",
+                                                  "repair.unattended",
+                                                  "no-spare.node-drained",
+                                                  "no-spare.node-given-up",
+                                                  "repair.well"};
         for (const std::string_view name : racks::kFaultNames)
             all.insert(fmt::format("fault.{}", name));
         for (const std::string_view name : racks::kTopologies)

@@ -10,6 +10,8 @@ namespace {
 
 using base::Remedy;
 
+constexpr Micros kDrainsWithin = std::chrono::minutes(3);
+
 // Whether this step, taken on `host`, makes the disk work again.
 bool cures(const Site& site, Remedy remedy, const Host& host, const Bay& bay) {
     const bool is_here = bay.host == &host;
@@ -35,9 +37,27 @@ void cure_disks(Site& site, Remedy remedy, Host& host) {
     }
 }
 
+// The advice to replace a node names these two commands for those who have no machine for it.
+Result<void> drain_and_remove(Site& site, const Host& leader, const Host& old) {
+    Rack& rack = *site.rack;
+    TRY(rack.ask(leader, "POST /v1/cluster/drain",
+                 fmt::format(R"({{"node":"{}","agreed":true}})", old.name())));
+    const std::string removal = fmt::format(R"({{"node":"{}"}})", old.name());
+    const auto lack = [&]() -> std::string {
+        const auto removed = rack.ask(leader, "POST /v1/cluster/remove", removal);
+        return removed ? "" : removed.error().context;
+    };
+    // If objects cannot be rebuilt without the node, the next repair offers to give it up.
+    if (!rack.until_nothing_lacks(lack, kDrainsWithin).empty()) return {};
+    site.record_removal(old.name());
+    rack.report.reached("no-spare.node-drained");
+    return {};
+}
+
 Result<void> replace_node(Site& site, Host& old) {
     const Host* const leader = site.serving();
     if (leader == nullptr || leader == &old) return fail(Code::kUnavailable, "no other node leads");
+    if (!site.has_spare_machines && site.is_lost(old)) return drain_and_remove(site, *leader, old);
     TRY_ASSIGN(const auto made,
                site.rack->ask<admin::JoinToken>(*leader, "POST /v1/cluster/token"));
     Host& fresh = site.rack->add_host(old.bays.size());

@@ -54,7 +54,8 @@ bool Site::is_within_tolerance() const {
     affected.insert(disturbed.begin(), disturbed.end());
     std::set<const Host*> machines;
     for (const Bay* bay : affected) machines.insert(bay->host);
-    return affected.size() <= parity && (is_alone() || 2 * machines.size() < hosts.size());
+    return affected.size() <= parity &&
+           (is_alone() || 2 * machines.size() < hosts.size() + removed_machines);
 }
 
 Host* Site::serving() const {
@@ -143,6 +144,17 @@ void Site::record_replacement() {
     taken.fresh->wish = Wish::kStay;
     taken.old->wish = Wish::kBeReplaced;
     taken.fresh->host->options.disks.paths.push_back(taken.fresh->path);
+}
+
+void Site::record_removal(std::string_view node) {
+    Host* const host = rack->host_named(node);
+    if (!std::ranges::contains(hosts, host)) return;
+    if (!is_lost(*host))
+        rack->report.violation("I28", host->name() + " is removed, although it is not lost");
+    std::erase(hosts, host);
+    ++removed_machines;
+    host->wants_up = false;
+    host->power_off();
 }
 
 void Site::restore_image(Bay& disk) const {

@@ -32,8 +32,10 @@ struct DiskOffer {
 
 struct Site {
     Rack* rack = nullptr;
-    std::vector<Host*> hosts{};  // without those that were replaced
+    std::vector<Host*> hosts{};  // without those that were replaced or removed
     std::size_t parity = 0;
+    bool has_spare_machines = true;  // otherwise the store must go on without one that is lost
+    std::size_t removed_machines = 0;
 
     std::set<const Bay*> broken{};     // no cable and no mount brings them back
     std::set<Bay*> returning{};        // they seem broken until the operator has done without them
@@ -70,6 +72,8 @@ struct Site {
     void restore_image(Bay& disk) const;
     // The node has taken the disk that was offered, so the operator adds it to the settings.
     void record_replacement();
+    // The node is no member any more. Unless it was replaced, the site has one machine less.
+    void record_removal(std::string_view node);
     // Returns whether `hamster status` says that all is well within a bounded time.
     [[nodiscard]] bool wait_until_well() const;
     // `hamster scrub`. Returns whether it has read everything.
