@@ -52,11 +52,24 @@ def test_a_destination_from_the_hint_to_its_removal(console):
         second.status = 500
         console.choose("Actions for phone", "Remove")
         console.button("Remove").click()
-        expect(console.dialog.get_by_role("alert")).to_contain_text("could not be told")
+        expect(console.dialog.get_by_role("alert")).to_contain_text("hamster alert remove phone")
         second.status = 200
         submit(console, "Remove")
         expect(page.get_by_text(NOBODY)).to_be_visible()
         assert len(messages(second, "change")) == 1
+
+
+@pytest.mark.full
+def test_a_destination_that_was_replaced_meanwhile_is_not_removed(second, open_console):
+    with Receiver() as old, Receiver() as new:
+        second.json("alert", "add", "phone", old.url)
+        console = open_console(second.admin).sign_in(at="alerts")
+        console.choose("Actions for phone", "Remove")
+        expect(console.dialog).to_contain_text(old.origin)
+        second.json("alert", "add", "phone", new.url)
+        console.button("Remove").click()
+        expect(console.dialog.get_by_role("alert")).to_contain_text("Somebody else has changed")
+        assert not messages(new, "change")
 
 
 @pytest.fixture
@@ -99,6 +112,8 @@ def test_a_bucket_shows_its_last_write_and_expects_the_next(s3, root, console):
     submit(console, "Save")
     expect(setting).to_contain_text("Every 1 second")
     expect(setting.locator("time")).to_have_count(1)
+    expect(setting).to_contain_text(NOBODY)
+    console.look("expected-write")
 
     wait_for("the write is overdue", lambda: stored()["is_write_overdue"])
     console.go("buckets")

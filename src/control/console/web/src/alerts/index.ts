@@ -1,3 +1,3 @@
 // The destinations to which the store sends its alarms.
-export { NobodyIsTold } from "./hint";
+export { NobodyIsTold, NobodyIsToldHere } from "./hint";
 export { Alerts } from "./screen";

@@ -1,7 +1,7 @@
 // The list of destinations, with a test and the removal of each.
 import type { AlertInfo } from "api-types";
 
-import { may } from "../api";
+import { admin, may } from "../api";
 import { change, useLive } from "../operator/status";
 import { Manual } from "../operator/words";
 import { t } from "../texts";
@@ -15,6 +15,7 @@ import {
   Page,
   Table,
   When,
+  basedOn,
   confirm,
   sentenceOf,
   toast,
@@ -37,13 +38,21 @@ function test({ name, kind, url }: AlertInfo) {
   });
 }
 
-function remove({ name, kind }: AlertInfo) {
+function remove(destination: AlertInfo) {
+  const { name, kind, url } = destination;
+  // Somebody else may give the name to another URL while the question is open.
+  const isUnchanged = basedOn<AlertInfo>({
+    seen: destination,
+    read: async () => (await admin("GET /v1/alerts", {})).alerts.find((one) => one.name === name),
+    fields: ["kind", "format", "url"],
+  });
   return confirm({
     title: t.alerts.removeTitle(name),
-    body: kind === "heartbeat" ? t.alerts.removeHeartbeatBody : t.alerts.removeBody,
+    body: (kind === "heartbeat" ? t.alerts.removeHeartbeatBody : t.alerts.removeBody)(visible(url)),
     action: t.webhooks.remove,
     danger: true,
     run: async () => {
+      await isUnchanged();
       await change("POST /v1/alerts/remove", { name });
       toast(t.alerts.removed(name));
     },

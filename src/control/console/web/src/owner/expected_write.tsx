@@ -1,4 +1,5 @@
 // When a bucket was last written to, and after how long a time without a write that is an alarm.
+import { NobodyIsToldHere } from "../alerts";
 import { admin, may } from "../api";
 import { t } from "../texts";
 import { Badge, Facts, Field, Select, When, basedOn, openForm, toast } from "../ui";
@@ -76,9 +77,12 @@ export function ExpectedWriteSetting({ scope }: { scope: Scope }) {
             />
           ),
           children: (
-            <Facts
-              facts={[[t.browse.lastWrite, last ? <When time={last} /> : t.owner.noLastWrite]]}
-            />
+            <>
+              <Facts
+                facts={[[t.browse.lastWrite, last ? <When time={last} /> : t.owner.noLastWrite]]}
+              />
+              {amount !== undefined && <NobodyIsToldHere />}
+            </>
           ),
         };
       }}

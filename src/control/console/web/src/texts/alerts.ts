@@ -23,8 +23,10 @@ export const alerts = {
   notListed: "The destinations could not be listed",
   ofNode: "From the settings of this node. Change it there.",
   privateCa: "Private CA",
-  removeBody: "It gets no more alarms. Hamster tells it first that you are removing it.",
-  removeHeartbeatBody: "It gets no more heartbeats, so its service will report this store as down.",
+  removeBody: (url: string) =>
+    `${url} gets no more alarms. Hamster tells it first that you are removing it.`,
+  removeHeartbeatBody: (url: string) =>
+    `${url} gets no more heartbeats, so its service will report this store as down.`,
   removeTitle: (name: string) => `Remove the destination ${name}?`,
   removed: (name: string) => `The destination ${name} is removed`,
   replace: "Replace",
