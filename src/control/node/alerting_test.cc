@@ -209,8 +209,9 @@ class Alerting : public ::testing::Test {
 
 TEST_F(Alerting, OneNodeSendsTheHeartbeatAndOnlyWhileAllIsWell) {
     ASSERT_NO_FATAL_FAILURE(start(3));
-    const int beats = heartbeats_in(3min);
-    EXPECT_TRUE(beats == 2 || beats == 3) << beats;
+    EXPECT_GT(heartbeats_in(1min), 0);
+    const int beats = heartbeats_in(5min);
+    EXPECT_TRUE(beats == 6 || beats == 7) << beats;
     hosts[2].crash();
     ASSERT_TRUE(hears("began node_down"));
     EXPECT_EQ(heartbeats_in(90s), 0);

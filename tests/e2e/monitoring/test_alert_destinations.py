@@ -102,6 +102,21 @@ def test_mistakes_are_refused_and_leave_no_secret(fresh, old):
     assert all(shown) and SECRET_PATH not in "".join([*shown, fresh.log()])
 
 
+def test_an_answer_that_shows_that_nobody_is_told_fails_the_test(fresh, old):
+    of_ntfy = b'{"id":"a","time":1,"event":"message","topic":"t","message":"m"}'
+    for old.status, old.body, flags, why in [
+        (200, b"OK (not found)", ["-heartbeat"], "does not know this check"),
+        (200, b"OK (rate limited)", ["-heartbeat"], "ignores this one"),
+        (200, b"\n<!DOCTYPE html><html>", ["-heartbeat"], "a web page"),
+        (200, b"<!doctype html><html>", [], "a web page"),
+        (400, b"", [], "another format"),
+        (200, of_ntfy, [], "put ntfy+ before the URL"),
+    ]:
+        run = fresh.verb("alert", "add", "ops", old.url, *flags)
+        assert run.returncode == 1 and why in run.stderr, run
+    assert fresh.json("alert", "add", "ops", "ntfy+" + old.url)["is_tested"]
+
+
 def test_a_url_and_its_ca_outlast_a_new_secret_and_a_restart(tmp_path):
     files = certificate(tmp_path, "localhost")
     with Receiver(tls=files) as receiver, Hamster() as node:

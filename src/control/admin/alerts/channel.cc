@@ -13,7 +13,9 @@ namespace hamster::admin {
 namespace {
 
 constexpr jobs::Backoff kAlertRetry{std::chrono::seconds(5), std::chrono::seconds(30)};
-constexpr std::chrono::seconds kAlertHeartbeatEvery{60};
+// By default, Uptime Kuma reports a failure after 60 s of silence, and a heartbeat can be some
+// seconds late.
+constexpr std::chrono::seconds kAlertHeartbeatEvery{45};
 // A heartbeat says that all is well, so it needs an observation that is no older than this.
 constexpr std::chrono::seconds kAlertHeartbeatEvidenceLasts{15};
 // After an outage the members regain their view one by one, so the sender changes for a moment. It

@@ -29,7 +29,7 @@ struct AlertInfo {
                 Field("kind", &kind, "What it gets.").values("alarms|heartbeat"),
                 Field("format", &format,
                       "The form of its messages. Empty for a heartbeat, or if its URL is lost.")
-                    .values("json|text|ntfy|slack|discord|gotify|program"),
+                    .values("json|text|ntfy|slack|discord|gotify|teams|program"),
                 {"url", &url, "The address without what may be secret, or the program's path."},
                 Field("source", &source, "`node`: it is in the settings of the node that answers.")
                     .values("stored|node"),

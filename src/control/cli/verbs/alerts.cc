@@ -150,10 +150,11 @@ constexpr std::string_view kAlertAddLongHelp =
     "Each alarm is sent when it begins, worsens and ends, with what to do. A test is sent\n"
     "first, and if that fails, nothing is stored. A destination of this name is replaced.\n\n"
     "  hamster alert add phone https://ntfy.sh/YOUR_TOPIC -data-dir DIR\n\n"
-    "The URLs of ntfy, Slack, Mattermost, Google Chat, Discord and Gotify are recognized. Any\n"
-    "other gets JSON, unless json+, text+, ntfy+, slack+, discord+ or gotify+ stands before\n"
-    "it. Write a password as https://USER:PASSWORD@HOST/. To keep a secret URL off the command\n"
-    "line, give - for standard input, or @FILE.\n\n"
+    "Whoever knows a topic of ntfy.sh can read it, so choose one that nobody can guess.\n\n"
+    "The URLs of ntfy, Slack, Mattermost, Google Chat, Discord, Gotify and Teams are recognized.\n"
+    "Any other gets JSON, unless json+, text+, ntfy+, slack+, discord+, gotify+ or teams+ stands\n"
+    "before it. Write a password as https://USER:PASSWORD@HOST/. To keep a secret URL off the\n"
+    "command line, give - for standard input, or @FILE.\n\n"
     "A dead server sends nothing. So also add a -heartbeat, for a service that tells you when\n"
     "its requests stay away. To send mail or run a program, start the node with -alert PATH.\n";
 constexpr std::string_view kAlertTestLongHelp =

@@ -5,7 +5,10 @@
 #include <chrono>
 #include <utility>
 
+#include "base/ascii_case.h"
+#include "base/encoding.h"
 #include "base/log.h"
+#include "base/text.h"
 #include "feed/alerts/format.h"
 #include "runtime/real/program.h"
 
@@ -29,6 +32,34 @@ std::string why_alert_program_failed(Code code) {
         default:
             return "the program fails";
     }
+}
+
+// Returns why a response with a 2xx status shows that nobody is told, or an empty text.
+std::string why_alert_is_ignored(std::string_view body) {
+    body = base::trim_whitespace(body);
+    // These two are the answers of Healthchecks.
+    if (body == "OK (not found)")
+        return "the receiver does not know this check: copy its URL again";
+    if (body == "OK (rate limited)")
+        return "the receiver gets too many requests, and ignores this one";
+    constexpr std::string_view kPageStart = "<!doctype html";
+    if (base::same_ignoring_case(body.substr(0, kPageStart.size()), kPageStart)) {
+        return "the receiver answers with a web page: give the URL that it has for programs, not "
+               "the one in a browser's address bar";
+    }
+    return {};
+}
+
+// Returns advice if the answer to a test in the format `json` shows that another one is needed.
+std::string advice_on_alert_format(const PostOutcome& outcome) {
+    // ntfy takes the short JSON of a test as text, but not that of several alarms.
+    if (outcome.body.contains(R"("event":"message")") && outcome.body.contains(R"("topic":")")) {
+        return "the receiver is ntfy, which cannot show JSON: put ntfy+ before the URL";
+    }
+    if (outcome.status != 400 && outcome.status != 415 && outcome.status != 422) return {};
+    return outcome.error +
+           ": if it needs another format than JSON, put that before the URL, as in "
+           "slack+ or text+";
 }
 
 // What the program prints may hold its secrets, so only the log gets it.
@@ -65,7 +96,12 @@ Task<PostOutcome> AlertClient::send(AlertMessage message) {
         request_to_receiver(destination_.address.url, clock.now(), kAlertArrivesWithin);
     request.headers = std::move(content.headers);
     request.body = std::move(content.body);
-    co_return co_await ask(std::move(request));
+    PostOutcome outcome = co_await ask(std::move(request));
+    if (message.kind == AlertMessage::Kind::kTest && destination_.format == AlertFormat::kJson) {
+        std::string advice = advice_on_alert_format(outcome);
+        if (!advice.empty()) outcome.error = std::move(advice);
+    }
+    co_return outcome;
 }
 
 Task<PostOutcome> AlertClient::send_heartbeat() {
@@ -79,9 +115,14 @@ Task<PostOutcome> AlertClient::ask(http::Request request) {
     if (std::string login = basic_authorization(destination_.address); !login.empty()) {
         request.headers.emplace_back("Authorization", std::move(login));
     }
-    const auto response = co_await client_.open(std::move(request));
-    co_return outcome_of_request(response, destination_.address.url, kAlertArrivesWithin,
-                                 kAlertWords);
+    auto response = co_await client_.open(std::move(request));
+    PostOutcome outcome =
+        outcome_of_request(response, destination_.address.url, kAlertArrivesWithin, kAlertWords);
+    if (!outcome.error.empty()) co_return outcome;
+    const std::string body = co_await read_answer_body(&*response, &context_->control->clock);
+    outcome.error = why_alert_is_ignored(body);
+    outcome.body = base::as_valid_utf8(body);
+    co_return outcome;
 }
 
 Task<PostOutcome> deliver_alert(const Context* context, AlertDestination destination,

@@ -11,8 +11,8 @@
 
 namespace hamster::feed {
 
-// A message has arrived exactly if its outcome has no error: the response was 2xx, or the program
-// exited with 0. An attempt ends within 10 s.
+// A message has arrived exactly if its outcome has no error: the response was 2xx and its body did
+// not say otherwise, or the program exited with 0. An attempt ends within 10 s.
 class AlertClient {
   public:
     // Of `context`, which must outlive this object, it uses only the World, the options, the

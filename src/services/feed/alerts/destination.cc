@@ -17,9 +17,9 @@ namespace hamster::feed {
 
 namespace {
 
-constexpr std::array<std::string_view, 6> kAlertFormatNames = {"json",  "text",    "ntfy",
-                                                               "slack", "discord", "gotify"};
-static_assert(kAlertFormatNames.size() == std::to_underlying(AlertFormat::kGotify) + 1U);
+constexpr std::array<std::string_view, 7> kAlertFormatNames = {"json",    "text",   "ntfy", "slack",
+                                                               "discord", "gotify", "teams"};
+static_assert(kAlertFormatNames.size() == std::to_underlying(AlertFormat::kTeams) + 1U);
 
 bool is_alert_host_in(std::string_view host, std::string_view domain) {
     return host == domain || host.ends_with(fmt::format(".{}", domain));
@@ -54,7 +54,33 @@ AlertFormat alert_format_of(const http::Url& url) {
     if (path.ends_with("/message") && (query.starts_with("?token=") || query.contains("&token="))) {
         return AlertFormat::kGotify;
     }
+    // The hosts of Teams' workflows have changed more than once, but this path has not.
+    if (path.ends_with("/triggers/manual/paths/invoke")) return AlertFormat::kTeams;
     return AlertFormat::kJson;
+}
+
+// A service of the other kind answers with 200 too, so a test would not show the mistake.
+Result<void> check_kind_of_alert_url(const http::Url& url, bool is_heartbeat) {
+    const AlertFormat format = alert_format_of(url);
+    // ntfy can notice silence, with a delayed message that each request postpones.
+    if (is_heartbeat && format != AlertFormat::kJson && format != AlertFormat::kNtfy) {
+        return fail(Code::kInvalid,
+                    "this URL takes messages, and cannot notice that heartbeats stop: use it for "
+                    "alarms");
+    }
+    if (!is_heartbeat && (url.origin.host == "hc-ping.com" || url.target.contains("/api/push/"))) {
+        return fail(Code::kInvalid,
+                    "this URL is for a heartbeat (-heartbeat): its service would take each alarm "
+                    "as a sign that all is well. If it is your own receiver, put json+ before it");
+    }
+    return {};
+}
+
+// These would take the title and the severity for recipients, and may exit with 0 all the same.
+bool is_mailer_named_as_alert(std::string_view path) {
+    constexpr std::array<std::string_view, 7> kMailers = {"sendmail", "mail",  "mailx", "s-nail",
+                                                          "msmtp",    "ssmtp", "mutt"};
+    return std::ranges::contains(kMailers, path.substr(path.rfind('/') + 1));
 }
 
 // Removes "FORMAT+" from the beginning of `text`, if it is there.
@@ -104,6 +130,9 @@ Result<AlertDestination> parse_alert_url(std::string name, std::string_view text
     AlertDestination destination{.name = std::move(name), .is_heartbeat = is_heartbeat};
     TRY_ASSIGN(destination.address, parse_webhook_url(text));
     const http::Url& url = destination.address.url;
+    if (!format) {
+        TRY(check_kind_of_alert_url(url, is_heartbeat));
+    }
     if (!is_heartbeat) destination.format = format.value_or(alert_format_of(url));
     destination.shown = shown_url(url);
     destination.id = alert_id_of(destination);
@@ -115,6 +144,11 @@ Result<AlertDestination> parse_node_alert(std::string_view text, bool is_heartbe
     AlertDestination destination{
         .name = std::string(is_heartbeat ? kNodeHeartbeatName : kNodeAlertName)};
     if (!is_heartbeat && text.starts_with('/')) {
+        if (is_mailer_named_as_alert(text)) {
+            return fail(Code::kInvalid,
+                        "a mail program would not know whom to write to: name a script that "
+                        "calls it, as docs/guides/alerts.md shows");
+        }
         destination.program = destination.shown = text;
         destination.id = alert_id_of(destination);
     } else if (!is_heartbeat && !text.contains("://")) {

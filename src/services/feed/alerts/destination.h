@@ -16,7 +16,7 @@ namespace hamster::feed {
 inline constexpr std::string_view kNodeAlertName = "node";
 inline constexpr std::string_view kNodeHeartbeatName = "node-heartbeat";
 
-enum class AlertFormat : std::uint8_t { kJson, kText, kNtfy, kSlack, kDiscord, kGotify };
+enum class AlertFormat : std::uint8_t { kJson, kText, kNtfy, kSlack, kDiscord, kGotify, kTeams };
 // Returns the name that stands before the "+" of a URL, such as "ntfy".
 std::string_view name_of_alert_format(AlertFormat format);
 

@@ -296,10 +296,14 @@ Task<Result<AlertCommit>> commit_alert(const Context* context, meta::Attributing
                                                                std::move(own), std::move(message));
         if (!why.empty()) {
             const std::string text =
-                fmt::format("{} could not be told of this change: {}", name, why);
+                fmt::format("the destination {} could not be told of this change: {}", name, why);
             if (!meta::is_from_shell(changes->caller())) {
-                co_return fail(Code::kConflict,
-                               text + ". Run the command on a node, where it needs no key");
+                const std::string command_line =
+                    puts ? fmt::format("`hamster alert add {} URL`", name)
+                         : fmt::format("`hamster alert remove {}`", name);
+                co_return fail(
+                    Code::kConflict,
+                    fmt::format("{}. Run {} on a node, where it needs no key", text, command_line));
             }
             done.warnings.push_back(text);
         }

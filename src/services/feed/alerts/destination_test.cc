@@ -29,6 +29,8 @@ TEST(AlertDestination, TheUrlDecidesTheFormatUnlessOneIsGiven) {
           {"https://notdiscord.com/api/webhooks/1/x", "json"},
           {"https://push.example/gotify/message?token=t", "gotify"},
           {"https://push.example/message?mytoken=t", "json"},
+          {"https://flow.example/workflows/1/triggers/manual/paths/invoke?sig=s", "teams"},
+          {"json+https://app.example/api/push/x", "json"},
           {"https://app.example/a+b", "json"},
           {" Text+https://ntfy.sh/topic\r\n", "text"},
           {"gotify+http://push.example", "gotify"}}) {
@@ -44,13 +46,17 @@ TEST(AlertDestination, ShowsOnlyTheOrigin) {
 }
 
 TEST(AlertDestination, NoErrorQuotesTheUrl) {
-    for (const auto& [text, is_heartbeat] : {std::pair{"hush+https://a.example", false},
-                                             {"json+https://a.example/hush", true},
-                                             {"ftp://a.example/hush", false},
-                                             {"/bin/hush", false},
-                                             {"/bin/hush", true},
-                                             {"hush", false},
-                                             {"", false}}) {
+    for (const auto& [text, is_heartbeat] :
+         {std::pair{"hush+https://a.example", false},
+          {"json+https://a.example/hush", true},
+          {"ftp://a.example/hush", false},
+          {"https://hc-ping.com/hush", false},
+          {"https://kuma.example/api/push/hush?status=up", false},
+          {"https://discord.com/api/webhooks/1/hush", true},
+          {"/bin/hush", false},
+          {"/bin/hush", true},
+          {"hush", false},
+          {"", false}}) {
         const auto refused = parse_alert_url("ops", text, is_heartbeat);
         ASSERT_FALSE(refused) << text;
         EXPECT_EQ(refused.error().code, Code::kInvalid);
@@ -64,6 +70,8 @@ TEST(AlertDestination, OnlyTheAlertOfANodeMayBeAProgram) {
     EXPECT_EQ(program.program, "/bin/tell");
     EXPECT_FALSE(parse_node_alert("/bin/tell", true));
     EXPECT_FALSE(parse_node_alert("bin/tell", false));
+    EXPECT_FALSE(parse_node_alert("/usr/sbin/sendmail", false));
+    EXPECT_TRUE(parse_node_alert("/usr/local/bin/hamster-mail", false));
     const AlertDestination beat = parse_node_alert("https://a.example/x", true).value();
     EXPECT_EQ(beat.name, kNodeHeartbeatName);
     EXPECT_TRUE(beat.is_heartbeat && beat.is_named_on_node);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <ranges>
 
 #include "base/ascii_case.h"
 #include "base/assert.h"
@@ -28,6 +29,8 @@ constexpr std::size_t kNtfyAlertBytes = 4000;
 constexpr std::size_t kSlackAlertBytes = 3500;
 // Discord refuses more than 2,000 characters, also at its endpoint for Slack's format.
 constexpr std::size_t kDiscordAlertBytes = 1900;
+// Teams takes 28 KB, most of which goes to the JSON around each line if the lines are short.
+constexpr std::size_t kTeamsAlertBytes = 3000;
 
 bool continues_alert_character(char byte) {
     return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
@@ -231,6 +234,29 @@ boost::json::object alert_as_json(const AlertMessage& message, const AlertSender
             {"alarms", std::move(alarms)}};
 }
 
+// A workflow of Teams accepts any JSON, but posts only an Adaptive Card. Unlike a TextBlock, a
+// TextRun is not read as Markdown.
+boost::json::object alert_as_card(std::string_view title_and_body) {
+    boost::json::array blocks;
+    for (const auto line : std::views::split(title_and_body, '\n')) {
+        if (line.empty()) continue;
+        boost::json::object run{{"type", "TextRun"}, {"text", std::string_view(line)}};
+        if (blocks.empty()) run["weight"] = "Bolder";
+        boost::json::object block;
+        block["type"] = "RichTextBlock";
+        block["inlines"].emplace_array().emplace_back(std::move(run));
+        blocks.emplace_back(std::move(block));
+    }
+    boost::json::object card{
+        {"type", "AdaptiveCard"}, {"version", "1.2"}, {"body", std::move(blocks)}};
+    boost::json::object attachment{{"contentType", "application/vnd.microsoft.card.adaptive"},
+                                   {"content", std::move(card)}};
+    boost::json::object message;
+    message["type"] = "message";
+    message["attachments"].emplace_array().emplace_back(std::move(attachment));
+    return message;
+}
+
 AlertRequest json_alert_request(const boost::json::object& body) {
     return {{{"Content-Type", "application/json"}}, boost::json::serialize(body)};
 }
@@ -280,7 +306,7 @@ AlertRequest format_alert(const AlertMessage& message, const AlertSender& sender
             body = alert_as_json(message, sender, text);
             break;
         case AlertFormat::kSlack: {
-            const bool is_discord = destination.address.url.target.starts_with("/api/webhooks/");
+            const bool is_discord = destination.address.url.target.contains("/webhooks/");
             body["text"] = alert_with_title(
                 message, text.title, is_discord ? kDiscordAlertBytes : kSlackAlertBytes, true);
             break;
@@ -293,6 +319,9 @@ AlertRequest format_alert(const AlertMessage& message, const AlertSender& sender
             body["title"] = text.title;
             body["message"] = text.body;
             body["priority"] = alert_priority(text, 8, 5, 2);
+            break;
+        case AlertFormat::kTeams:
+            body = alert_as_card(alert_with_title(message, text.title, kTeamsAlertBytes));
             break;
     }
     return json_alert_request(body);

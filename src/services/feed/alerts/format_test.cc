@@ -73,6 +73,20 @@ TEST(AlertFormats, HaveTheseExactBytes) {
               R"({"title":")" + title + R"(","message":")" + quoted + R"(","priority":8})");
 }
 
+TEST(AlertFormats, TeamsGetsACardWithABlockForEachLine) {
+    EXPECT_EQ(
+        formatted(AlertFormat::kTeams, {.kind = AlertMessage::Kind::kChange, .change = "*a*"}).body,
+        R"({"type":"message","attachments":[{)"
+        R"("contentType":"application/vnd.microsoft.card.adaptive",)"
+        R"("content":{"type":"AdaptiveCard","version":"1.2","body":[)"
+        R"({"type":"RichTextBlock","inlines":[{"type":"TextRun",)"
+        R"("text":"Hamster n1: alerts are being changed","weight":"Bolder"}]},)"
+        R"({"type":"RichTextBlock","inlines":[{"type":"TextRun","text":"*a*"}]}]}}]})");
+    const AlertItem shortest{.event = Event::kEnded, .text = "a"};
+    EXPECT_LE(formatted(AlertFormat::kTeams, about(std::vector(512, shortest))).body.size(),
+              28000U);
+}
+
 TEST(AlertFormats, EachEventHasItsWords) {
     const auto item = [](Event event, std::string severity, std::string text) {
         return AlertItem{.event = event, .severity = std::move(severity), .text = std::move(text)};
@@ -148,6 +162,10 @@ TEST(AlertFormats, StayWithinTheLimitsOfTheServices) {
             check(field_of(formatted(AlertFormat::kSlack, message, "/api/webhooks/1/t/slack"),
                            "text"),
                   1900);
+            check(field_of(formatted(AlertFormat::kSlack, message, "/api/v10/webhooks/1/t/slack"),
+                           "text"),
+                  1900);
+            check(formatted(AlertFormat::kTeams, message).body, 28000);
             check(field_of(formatted(AlertFormat::kDiscord, message), "content"), 1900);
         }
     }

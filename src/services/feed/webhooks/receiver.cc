@@ -11,6 +11,9 @@ namespace hamster::feed {
 
 namespace {
 
+constexpr std::size_t kMaxReceiverAnswerBytes = 64U << 10U;
+constexpr runtime::Micros kReceiverAnswerBodyTimeout = std::chrono::seconds(1);
+
 std::string why_refused(const http::Head& head, const http::Url& asked,
                         const ReceiverWords& words) {
     const unsigned status = head.status;
@@ -83,6 +86,17 @@ http::Request request_to_receiver(http::Url url, runtime::Time now,
     request.deadline = now + within;
     request.step_timeout = within;
     return request;
+}
+
+runtime::Task<std::string> read_answer_body(http::Response* response, runtime::Clock* clock) {
+    response->finish_by(clock->now() + kReceiverAnswerBodyTimeout);
+    std::string body;
+    while (body.size() < kMaxReceiverAnswerBytes) {
+        const auto piece = co_await response->read();
+        if (!piece || piece->empty()) break;
+        body += base::as_text(*piece);
+    }
+    co_return body;
 }
 
 PostOutcome outcome_of_request(const Result<http::Response>& response, const http::Url& asked,

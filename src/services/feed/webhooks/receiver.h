@@ -1,6 +1,6 @@
 // What webhooks and alerts have in common when they send a request to an operator's URL: the rules
-// for the connection, and how the result is judged and worded. A request has arrived exactly if the
-// response has a 2xx status. Redirects are not followed. No I/O.
+// for the connection, and how the result is judged and worded. A request has arrived only if the
+// response has a 2xx status. Redirects are not followed.
 #pragma once
 
 #include <chrono>
@@ -18,7 +18,7 @@ struct PostOutcome {
     // Empty on success. It contains no secret and none of the receiver's text, so the same failure
     // always gives the same message.
     std::string error = {};
-    std::string body = {};  // only of a test: the beginning of the answer, in UTF-8
+    std::string body = {};  // the beginning of the answer, in UTF-8, if it was kept
 };
 
 // The words in which the advice of an error differs between the senders.
@@ -36,6 +36,8 @@ std::string basic_authorization(const WebhookAddress& address);
 // Returns a POST without headers and body.
 http::Request request_to_receiver(http::Url url, runtime::Time now,
                                   std::chrono::milliseconds within);
+// Returns as much of the body as arrives within a second, up to about 64 KiB.
+runtime::Task<std::string> read_answer_body(http::Response* response, runtime::Clock* clock);
 PostOutcome outcome_of_request(const Result<http::Response>& response, const http::Url& asked,
                                std::chrono::milliseconds within, const ReceiverWords& words);
 

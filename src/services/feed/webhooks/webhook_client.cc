@@ -19,26 +19,10 @@ using runtime::Task;
 
 namespace {
 
-// The body of a response is read only so that its connection can be reused. A longer or slower one
-// is dropped.
-constexpr std::size_t kMaxWebhookAnswerBytes = 64U << 10U;
-constexpr runtime::Micros kWebhookResponseBodyTimeout = std::chrono::seconds(1);
 constexpr std::size_t kAnswerExcerptBytes = 500;
 // A test has a short timeout, because an operator waits for it, and so does a node that stops.
 constexpr std::uint64_t kWebhookTestWithinMs = 10'000;
 constexpr ReceiverWords kWebhookWords{"webhook", "the token and the signing secret"};
-
-// Returns as much of the body as arrives in time.
-Task<std::string> read_answer_body(http::Response* response, runtime::Clock* clock) {
-    response->finish_by(clock->now() + kWebhookResponseBodyTimeout);
-    std::string body;
-    while (body.size() < kMaxWebhookAnswerBytes) {
-        const auto piece = co_await response->read();
-        if (!piece || piece->empty()) break;
-        body += base::as_text(*piece);
-    }
-    co_return body;
-}
 
 // Otherwise the body ends only when the connection is closed.
 bool has_known_end(const http::Head& head) {
@@ -81,6 +65,7 @@ Task<PostOutcome> WebhookClient::post(std::uint64_t sequence, std::string body) 
     auto response = co_await client_.open(std::move(request));
     // Stray bytes after a response corrupt the next response on the same connection.
     if (!response && response.error().code == Code::kCorrupt) keeps_connections_ = false;
+    // The body is read only so that the connection can be reused.
     if (response && keeps_connections_ && has_known_end(response->head())) {
         co_await read_answer_body(&*response, &context_->control->clock);
     }
