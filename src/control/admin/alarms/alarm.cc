@@ -505,11 +505,11 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kRecoveryUnfinished,
      "recovery_unfinished",
      kWarning,
-     "Later changes are gone, so revoked keys can work again. Lifecycle rules are paused. Shards "
-     "that this metadata does not know are kept, and take space.",
-     {"Check what is missing, and look for newer metadata.",
-      {When::kNothingNewer, Remedy::kDropUnknownShards, Loss::kUnknownShards},
-      "Lifecycle rules then resume."},
+     "Until this alarm ends, lifecycle rules are paused, and shards that this metadata does not "
+     "know are kept and take space.",
+     {"If the store went back to older metadata, check what is missing, and look for newer "
+      "metadata.",
+      {When::kNothingNewer, Remedy::kDropUnknownShards, Loss::kUnknownShards}},
      "docs/guides/recovery.md#after-a-recovery"},
     {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
      "The cluster is intact, but this backup alone does not restore everything.",

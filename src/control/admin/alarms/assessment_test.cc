@@ -7,6 +7,8 @@
 #include <set>
 
 #include "admin/alarms/cluster_alarms.h"
+#include "admin/ops/repair_plan.h"
+#include "admin/ops/status_texts.h"
 #include "base/partitions.h"
 #include "cluster/layout/durability.h"
 
@@ -704,6 +706,16 @@ TEST(Alarms, NoRemarkAdvisesACommandThatCanLoseData) {
             }
         }
     }
+}
+
+TEST(Assessment, OnlyAKnownRecoveryIsSaidToHaveLostChanges) {
+    Scene scene;
+    scene.concerns().set_recovered_to("noon");
+    EXPECT_TRUE(scene.assessed().summary.contains("of noon. Changes between then and"));
+    scene.concerns().set_recovered_to(std::string(kNoKnownRecovery));
+    const Alarm alarm = scene.assessed().alarms.at(0);
+    EXPECT_EQ(alarm.text, "n3 keeps unknown shards as a precaution, and knows of no recovery");
+    EXPECT_FALSE(alarm.meaning.contains("changes") || alarm.meaning.contains("revoked"));
 }
 
 TEST(Assessment, AdviceAboutTheTopologyIsNoAlarm) {

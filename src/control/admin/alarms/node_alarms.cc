@@ -76,8 +76,14 @@ void NodeAlarmChecks::check_metadata() const {
     }
     quote(AlarmId::kMetadataDamaged, vitals_.metadata_damage);
     quote(AlarmId::kMetadataContradiction, vitals_.contradictions);
-    if (!vitals_.recovered_to.empty()) {
-        raise(AlarmId::kRecoveryUnfinished, "went back to the metadata of " + vitals_.recovered_to);
+    if (vitals_.recovered_to == kNoKnownRecovery) {
+        raise(AlarmId::kRecoveryUnfinished,
+              "keeps unknown shards as a precaution, and knows of no recovery");
+    } else if (!vitals_.recovered_to.empty()) {
+        raise(AlarmId::kRecoveryUnfinished,
+              fmt::format("went back to the metadata of {}. Changes between then and the recovery "
+                          "can be missing, so revoked keys can work again",
+                          vitals_.recovered_to));
     }
 }
 

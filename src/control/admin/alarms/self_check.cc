@@ -5,6 +5,7 @@
 #include "admin/backend.h"
 #include "admin/ops/live/jobs.h"
 #include "admin/ops/status.h"
+#include "admin/ops/status_texts.h"
 #include "base/node_names.h"
 #include "meta/schema/disks.h"
 
@@ -13,6 +14,13 @@ namespace hamster::admin {
 namespace {
 
 using StoredFaults = proto::DiskRecord::RecentFaults;
+
+// Lifecycle rules pause while this is not empty. A node that has no metadata yet cannot tell.
+std::string reported_recovery(const Backend& node) {
+    const bool may_be_unfinished =
+        node.facts.keeps_unknown_shards && node.metadata->last_stamp() != 0;
+    return recovered_to(node).value_or(std::string(may_be_unfinished ? kNoKnownRecovery : ""));
+}
 
 std::string why_clients_fail(const Backend& node) {
     if (node.state != State::kServing || node.checks->is_starting()) return {};
@@ -29,7 +37,7 @@ SelfCheck::SelfCheck(const Backend* node)
     // Other nodes may request the health before the first check. Without this value, the time to
     // which an unfinished recovery has rolled the metadata back, they would let lifecycle rules
     // act.
-    found_.set_recovered_to(recovered_to(*node_).value_or(""));
+    found_.set_recovered_to(reported_recovery(*node_));
 }
 
 RecentFaults& SelfCheck::faults_of(const base::DiskId& disk, std::uint64_t uptime_s) {
@@ -102,7 +110,7 @@ void SelfCheck::check() {
     const Contradictions met = contradictions_of(*node_);
     found_.set_metadata_damage(metadata_damage_text(met));
     found_.set_contradictions(contradictions_text(met));
-    found_.set_recovered_to(recovered_to(*node_).value_or(""));
+    found_.set_recovered_to(reported_recovery(*node_));
     found_.set_failing_alerts(node_->alerter->failing_names());
     found_.clear_stalled_jobs();
     for (const std::string& job : stalled_jobs(*node_->runner)) found_.add_stalled_jobs(job);

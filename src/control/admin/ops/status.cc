@@ -85,9 +85,7 @@ std::optional<std::uint64_t> recovered_to_ms(const Backend& node) {
     if (!node.facts.keeps_unknown_shards) return std::nullopt;
     const auto recoveries = node.metadata->local_view().recoveries();
     if (recoveries && !recoveries->all().empty()) return recoveries->all().rbegin()->state_ms();
-    const bool has_rows = node.metadata->last_stamp() != 0;
-    if (node.facts.restored_to_ms || !has_rows) return node.facts.restored_to_ms;
-    return node.metadata->last_stamp();
+    return node.facts.restored_to_ms;
 }
 
 void add_storage(const Backend& node, NodeStatus* status) {

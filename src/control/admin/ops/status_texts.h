@@ -14,6 +14,10 @@ inline bool says_metadata_lacks_space(std::string_view trouble) {
     return trouble.starts_with("no space");
 }
 
+// Stands for the time in proto::Concerns::recovered_to if a node keeps unknown shards although it
+// knows of no recovery, as after the loss of its cluster.epoch.
+inline constexpr std::string_view kNoKnownRecovery = "an unknown time";
+
 // Of proto::Health::refusal.
 inline bool says_full(std::string_view refusal) { return refusal.ends_with("full"); }
 
