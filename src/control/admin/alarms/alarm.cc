@@ -202,7 +202,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      kWarning,
      "If one more node or disk fails, these objects cannot be read.",
      {"Stop no other node, and erase no disk.", Remedy::kStartNodes, Remedy::kReconnectDisks,
-      "Replace those that are lost; missing shards are rebuilt automatically. `hamster objects "
+      "Replace nodes and disks that are lost; missing shards are rebuilt automatically. `hamster "
+      "objects "
       "-at-risk` lists the objects."},
      "docs/guides/recovery.md#what-only-a-person-can-do"},
     {AlarmId::kMirrorsLacking, "mirrors_lacking", kWarning,
@@ -551,6 +552,27 @@ bool fits_placeholder(std::string_view name, std::string_view placeholder) {
            name.contains('/') == (placeholder == "DISK");
 }
 
+// An alarm is raised without a view of the whole cluster. So its action leaves to `hamster repair`
+// each step that depends on the members, on what is down or on an earlier step, and each step that
+// can lose data.
+bool belongs_in_action(const base::AdviceStep& step, AlarmId alarm) {
+    if (step.remedy == Remedy::kStartNodes) return alarm == AlarmId::kNodeDown;
+    if (step.remedy == Remedy::kReconnectDisks) return alarm == AlarmId::kDiskDown;
+    constexpr When kLeftToRepair[] = {When::kItStays, When::kItStaysAlone, When::kItStaysInCluster,
+                                      When::kDiskReadOnly};
+    return step.loss == Loss::kNone && !std::ranges::contains(kLeftToRepair, step.when);
+}
+
+std::string alarm_action(const AlarmKind& kind) {
+    const auto steps = kind.advice.steps();
+    const auto has_remedy = [](const base::AdviceStep& step) { return step.remedy.has_value(); };
+    std::string action = std::ranges::any_of(steps, has_remedy) ? "Run `hamster repair`." : "";
+    for (const base::AdviceStep& step : steps) {
+        if (belongs_in_action(step, kind.id)) action += (action.empty() ? "" : " ") + step.text();
+    }
+    return action;
+}
+
 std::string_view take_until(std::size_t end, std::string_view* text) {
     const std::string_view taken = text->substr(0, end);
     text->remove_prefix(taken.size());
@@ -596,7 +618,7 @@ void Alarms::raise(AlarmId id, std::string subject, std::string text, bool is_cr
                 .subject = std::move(subject),
                 .meaning = std::string(kind.meaning),
                 .manual = std::string(kind.manual)};
-    alarm.action = with_subject(kind.advice.text(), kind, alarm.subject);
+    alarm.action = with_subject(alarm_action(kind), kind, alarm.subject);
     // An earlier one is taken out and put in again, because its place depends on its severity.
     const auto is_same = [&alarm](const Alarm& other) {
         return other.name == alarm.name && other.subject == alarm.subject;

@@ -718,6 +718,28 @@ TEST(Assessment, OnlyAKnownRecoveryIsSaidToHaveLostChanges) {
     EXPECT_FALSE(alarm.meaning.contains("changes") || alarm.meaning.contains("revoked"));
 }
 
+TEST(Alarms, AnActionLeadsWithRepairAndHasNoStepThatCannotApply) {
+    for (const AlarmKind& kind : alarm_kinds()) {
+        Alarms alarms;
+        alarms.raise(kind.id, "", "it is wrong");
+        const std::string action = alarms.all().front().action;
+        const bool is_node_down = kind.id == AlarmId::kNodeDown;
+        for (const base::AdviceStep& step : kind.advice.steps()) {
+            EXPECT_TRUE(step.remedy ? action.starts_with("Run `hamster repair`.")
+                                    : action.contains(step.remark))
+                << action;
+            if (!action.contains(step.text())) continue;
+            EXPECT_EQ(step.loss, base::Loss::kNone) << action;
+            for (const bool is_alone : {!is_node_down, false}) {
+                const Circumstances seen{.is_alone = is_alone,
+                                         .may_have_node_down = is_node_down,
+                                         .may_have_disk_down = kind.id == AlarmId::kDiskDown};
+                EXPECT_TRUE(can_apply(step, seen)) << action;
+            }
+        }
+    }
+}
+
 TEST(Assessment, AdviceAboutTheTopologyIsNoAlarm) {
     const Scene scene;
     EXPECT_EQ(scene.assessed().summary, "All is well.");
