@@ -46,6 +46,17 @@ std::vector<Alarm> with_cause_first(std::vector<Alarm> alarms) {
     return alarms;
 }
 
+// Once all objects fit the disks, another `hamster optimize` would not end the alarm sooner.
+std::vector<Alarm> with_ended_conversion(std::vector<Alarm> alarms, const LeaderView& cluster) {
+    for (Alarm& alarm : alarms) {
+        if (!is_one_of(alarm, {AlarmId::kLayoutStuck}) || !stored_objects_fit(cluster)) continue;
+        alarm.action =
+            "Wait. All objects fit the disks now, and the alarm ends once their old shards are "
+            "deleted.";
+    }
+    return alarms;
+}
+
 std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
                               const ClusterStatus& cluster,
                               const std::vector<std::string>& own_notes) {
@@ -71,7 +82,9 @@ std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
     } else if (cluster.error) {
         raise_without_leader(self, *cluster.error, own_notes, &alarms);
     }
-    return with_cause_first(with_undo_windows(alarms.all(), here.undo_windows));
+    std::vector<Alarm> all = with_undo_windows(alarms.all(), here.undo_windows);
+    if (cluster.view) all = with_ended_conversion(std::move(all), *cluster.view);
+    return with_cause_first(std::move(all));
 }
 
 // Returns why the verdict cannot be "all is well" although no alarm says so: a node starts or

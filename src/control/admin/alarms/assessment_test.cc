@@ -740,6 +740,16 @@ TEST(Alarms, AnActionLeadsWithRepairAndHasNoStepThatCannotApply) {
     }
 }
 
+TEST(Assessment, ConvertedObjectsAreNotToBeOptimizedAgain) {
+    Scene scene;
+    scene.layout.hindrance = "objects need 6 nodes and there are 3: add nodes";
+    scene.layout.stored = {{.profile = "2+1", .blobs = 1}, {.profile = "4+2", .blobs = 1}};
+    EXPECT_TRUE(scene.assessed().alarms.at(0).action.contains("`hamster optimize`"));
+    scene.layout.stored.pop_back();
+    EXPECT_EQ(names_in(scene.assessed()), "layout_stuck:");
+    EXPECT_TRUE(scene.assessed().alarms.at(0).action.starts_with("Wait."));
+}
+
 TEST(Assessment, AdviceAboutTheTopologyIsNoAlarm) {
     const Scene scene;
     EXPECT_EQ(scene.assessed().summary, "All is well.");

@@ -17,6 +17,7 @@
 #include "cluster/layout/durability.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/undo_window.h"
+#include "placement/profile.h"
 
 namespace hamster::admin {
 
@@ -594,6 +595,23 @@ void raise_without_leader(const MemberStatus& self, const std::string& why,
     } else if (self.vitals && !self.vitals->not_ready.empty()) {
         alarms->raise(AlarmId::kNoLeader, self.node, why);
     }
+}
+
+bool stored_objects_fit(const LeaderView& cluster) {
+    const std::optional<LayoutStatus>& layout = cluster.layout;
+    if (!layout || layout->stored.empty()) return false;
+    std::size_t disks = 0;
+    for (const MemberStatus& member : cluster.members) {
+        if (member.is_down() || member.leaving) continue;
+        if (member.disks.empty()) ++disks;  // a member that lists no disks has one
+        for (const DiskStatus& disk : member.disks) {
+            if (!disk.is_out()) ++disks;
+        }
+    }
+    return std::ranges::all_of(layout->stored, [disks](const StoredInProfile& stored) {
+        const auto profile = placement::parse_profile(stored.profile);
+        return stored.blobs == 0 || (profile && profile->width() <= disks);
+    });
 }
 
 bool is_alarm_note(std::string_view note) { return mistake_in(note) != nullptr; }

@@ -50,6 +50,10 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms);
 void raise_without_leader(const MemberStatus& self, const std::string& why,
                           const std::vector<std::string>& notes, Alarms* alarms);
 
+// Whether the disks in use are enough for the shards of every live object. The layout then waits
+// at most for the old shards of converted or deleted objects to be collected.
+bool stored_objects_fit(const LeaderView& cluster);
+
 // Whether one of LeaderView::notes is an alarm, and so need not be shown as a note.
 bool is_alarm_note(std::string_view note);
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/alarms/cluster_alarms.h"
 #include "admin/ops/free_space.h"
 #include "admin/ops/status_texts.h"
 #include "base/encoding.h"
@@ -230,6 +231,13 @@ Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::Liv
             view.members.back().needed = cluster::why_needed(status, member);
     }
     std::ranges::sort(view.members, {}, &MemberStatus::node);
+    // The leader also counts blobs that only await their collection, which no conversion takes.
+    if (view.layout && says_too_few_failure_domains(view.layout->hindrance) &&
+        stored_objects_fit(view)) {
+        std::string& hindrance = view.layout->hindrance;
+        hindrance = hindrance.substr(0, hindrance.find(':')) +
+                    ": they are converted or deleted, but their old shards are still there";
+    }
     add_what_disks_waste(&view);
     if (view.layout) {
         const proto::Layout& layout = status.layout().layout();
