@@ -26,7 +26,8 @@ std::string WrongCluster::notice(runtime::Time now) const {
         "another cluster looks for its node {0} at this address. If the data directory of {0} was "
         "not mounted when `hamster init` ran here: stop this node, mount the directory, and start "
         "{0} again. If the directory is lost: join the other cluster with an empty one and "
-        "-replaces {0}. If the new cluster is to stay here: remove {0} from the other one",
+        "-node NEWNAME -replaces {0}. If the new cluster is to stay here: remove {0} from the "
+        "other one",
         name_);
 }
 

@@ -103,7 +103,8 @@ TEST(WrongCluster, OnlyWhoHasTheSameKeyPairIsBelieved) {
     wrong_cluster_notice.record_report(hello_for("n3", "another secret"), now);
     EXPECT_EQ(wrong_cluster_notice.notice(now), "");
     wrong_cluster_notice.record_report(hello_for("n3", "a secret of ours"), now);
-    EXPECT_NE(wrong_cluster_notice.notice(now).find("-replaces n3"), std::string::npos);
+    EXPECT_NE(wrong_cluster_notice.notice(now).find("-node NEWNAME -replaces n3"),
+              std::string::npos);
     EXPECT_NE(wrong_cluster_notice.notice(now + WrongCluster::kHolds), "");
     EXPECT_EQ(wrong_cluster_notice.notice(now + WrongCluster::kHolds + runtime::Micros(1)), "");
     wrong_cluster_notice.record_report(hello_for("n3; rm -rf", "a secret of ours"), now);
