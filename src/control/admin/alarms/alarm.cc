@@ -323,7 +323,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/change-disks.md#a-fast-directory"},
     {AlarmId::kPathUnused, "path_unused", kWarning,
      "The node's settings list this path, but the node stores nothing there.",
-     "If it is a new disk, run `hamster disk add PATH`. Otherwise remove it from the settings and "
+     "If the node is to use it as one more disk, run `hamster disk add PATH`. Otherwise remove it "
+     "from the settings and "
      "restart the node, unless a second_history alarm mentions this path.",
      "docs/guides/change-disks.md#add-a-disk"},
     {AlarmId::kClockDiffers,

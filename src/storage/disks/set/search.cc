@@ -149,16 +149,13 @@ std::string why_no_disk(const ScannedPath& scanned, const SetRecord& record) {
     if (scanned.error && scanned.error->reason == Reason::kNoPermission)
         return scanned.error->context + ". Give it to the node's user with `chown -R`";
     if (scanned.error) return scanned.error->context;
-    if (scanned.content().empty()) {
-        return "it is empty. Is its disk mounted? A new disk needs `hamster disk add` or `hamster "
-               "disk replace`";
-    }
+    if (scanned.content().empty()) return "it is empty, so its disk may not be mounted";
     if (scanned.label && scanned.is_of(record)) {
         if (scanned.label->key() == record.set_id()) return "it is a fast directory";
         if (const Entry* entry = entry_with(record, scanned.label->key())) {
             return fmt::format("it has disk d{}", entry->number());
         }
-        return "its disk was removed from this node. `hamster disk add` takes it again";
+        return "its disk was removed from this node";
     }
     if (scanned.label || !scanned.node.is_zero())
         return "it belongs to another node, or is an old copy";
