@@ -266,6 +266,14 @@ std::optional<Question> question_for(const Findings& found, const Problem& probl
         case When::kNodeLost:
             return question_on_nodes(found, Topic::kNodesGone, nodes_meant(found, problem, step));
         case When::kNothingNewer:
+            if (found.status && !found.status->here.recovered_to) {
+                return Question{
+                    .topic = Topic::kNothingNewer,
+                    .facts = facts +
+                             " If this store has never been recovered or set back, no newer "
+                             "metadata exists. Ending the precaution stops this node for a moment, "
+                             "and lets lifecycle rules delete again."};
+            }
             return Question{.topic = Topic::kNothingNewer,
                             .facts = facts +
                                      " The shards of later objects are kept in case newer "
