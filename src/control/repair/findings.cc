@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/alarms/cluster_alarms.h"
 #include "base/units.h"
-#include "placement/profile.h"
 
 namespace hamster::repair {
 
@@ -205,21 +205,8 @@ Backlog Findings::backlog() const {
 
 bool Findings::awaits_collection() const {
     const auto is_stuck = [](const Problem& one) { return one.is(admin::AlarmId::kLayoutStuck); };
-    if (!has_leader() || std::ranges::none_of(problems, is_stuck)) return false;
-    const std::optional<admin::LayoutStatus>& layout = status->cluster->view->layout;
-    if (!layout || layout->stored.empty()) return false;
-    std::size_t disks = 0;
-    for (const admin::MemberStatus& member : members()) {
-        if (member.is_down() || member.leaving) continue;
-        if (member.disks.empty()) ++disks;  // a member that lists no disks has one
-        for (const admin::DiskStatus& disk : member.disks) {
-            if (!disk.is_out()) ++disks;
-        }
-    }
-    return std::ranges::all_of(layout->stored, [disks](const admin::StoredInProfile& stored) {
-        const auto profile = placement::parse_profile(stored.profile);
-        return stored.blobs == 0 || (profile && profile->width() <= disks);
-    });
+    return has_leader() && std::ranges::any_of(problems, is_stuck) &&
+           admin::stored_objects_fit(*status->cluster->view);
 }
 
 std::string Findings::other_copies_text(const AtStake& stake) const {

@@ -174,6 +174,12 @@ RepairProblem planned_problem(const Status& status, const Alarm& alarm, const Ci
     }
     problem.node = node_for_steps(status, *kind, alarm.subject);
     problem.ends_by_itself |= std::ranges::contains(kAlarmsOfPastEvents, kind->id);
+    // Advice in words alone is the whole action, which the assessment may have made more precise.
+    if (const auto steps = kind->advice.steps();
+        steps.size() == 1 && !steps.front().remedy && !alarm.action.empty()) {
+        problem.steps.push_back({.text = alarm.action, .by = "person"});
+        return problem;
+    }
     problem.steps = planned_steps(kind->advice, seen);
     for (RepairStep& planned : problem.steps) {
         planned.text = with_subject(std::move(planned.text), *kind, alarm.subject);
