@@ -74,9 +74,9 @@ std::string_view words_for(Remedy remedy) {
         case Remedy::kReplaceMissingDisk:
             return "mount a new one, and run `hamster disk replace DISK PATH`, which asks first";
         case Remedy::kReplaceNode:
-            return "replace the node: join with an empty directory, a new token and -replaces "
-                   "OLDNAME. Keep its disks until `hamster status` says that all is "
-                   "well";
+            return "replace the node: run `hamster join -node NEWNAME -replaces OLDNAME -token "
+                   "TOKEN` with an empty directory, a name that no member has, and a new token. "
+                   "Keep its disks until `hamster status` says that all is well";
         case Remedy::kListLostObjects:
             return "list the objects with `hamster objects -lost`, and put them back from a copy";
         case Remedy::kRestoreFile:

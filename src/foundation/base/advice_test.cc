@@ -19,6 +19,11 @@ TEST(Advice, RemarksAloneDoNotNameTheRepairCommand) {
     EXPECT_EQ(Advice("Erase no disk.").text(), "Erase no disk.");
 }
 
+TEST(Advice, AReplacementIsToldToTakeANewName) {
+    EXPECT_TRUE(
+        AdviceStep(Remedy::kReplaceNode).text().contains("-node NEWNAME -replaces OLDNAME"));
+}
+
 TEST(Advice, AnErrorKeepsItsReasonWhenItIsPassedOn) {
     const Error error =
         fail(fail_with_advice(Code::kNoSpace, Reason::kDataDiskFull, "it is full").error(), "d1")

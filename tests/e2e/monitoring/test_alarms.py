@@ -50,6 +50,7 @@ def test_from_all_is_well_to_no_answer(home):
         plain = other.verb("status")
         assert plain.returncode == 0 and plain.stdout.count(f"{victim.name} is down") == 1
         assert "  do      Run `hamster repair`. Start the nodes that are down" in plain.stdout
+        assert f"-node NEWNAME -replaces {victim.name} " in plain.stdout
         alarm = other.status()["alarms"][0]
         assert (alarm["name"], alarm["subject"]) == ("node_down", victim.name)
         wait_for("the metric", lambda: ("node_down", victim.name) in standing(leader))
