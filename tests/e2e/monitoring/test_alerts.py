@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from alert_checks import hears, messages, told
 from backup_command import NAME, Place, back_up, typed
+from declaring import saved
 from faulty_disk import MIB, Disk, needs_faulty_disks
 from full_disks import leave_free
 from hamster_process import DiskNode, Hamster, wait_for
@@ -239,6 +240,44 @@ def test_the_heartbeat_stops_with_an_alarm_and_with_the_node(receiver):
         beats.wait_for(before + 1)
         assert node.stop() == 0
         assert_silence()
+
+
+@pytest.mark.full
+@pytest.mark.long
+def test_members_take_turns_at_a_receiver_that_is_failing(tmp_path, receiver):
+    with Cluster(tmp_path, 5) as cluster:
+        node = cluster.any()
+        node.json("alert", "add", "ops", receiver.url)
+        receiver.status = 500
+        fill_quota(node)
+        wait_for(
+            "a failed attempt by each member",
+            lambda: len({one.json["node"] for one in receiver.heard[1:]}) == len(cluster.nodes),
+            2 * LIMIT_S,
+        )
+        # The slow answer leaves the others time to send the same message.
+        receiver.delay_s, receiver.status = 8, 200
+        hears(receiver, "began", "quota_nearly_full")
+        raise_quota(node)
+        hears(receiver, "ended", "quota_nearly_full")
+        assert len(told(receiver, "began", "quota_nearly_full")) <= 2
+
+
+@pytest.mark.full
+def test_a_key_cannot_keep_the_heartbeat_going_during_an_alarm(fresh, receiver):
+    fresh.json("alert", "add", "pulse", receiver.url, "-heartbeat")
+    assert fresh.json("alert", "test", "pulse")["has_arrived"]
+    fill_quota(fresh)
+    before = len(receiver.heard)
+    run = fresh.verb("alert", "test", "pulse")
+    assert run.returncode == 1 and "the alarm quota_nearly_full is active" in run.stdout
+    as_alerts = saved(fresh, {"alerts": {"pulse": {"heartbeat": False}}})
+    run = fresh.verb("apply", as_alerts)
+    assert run.returncode != 0 and 'give its "url" again' in run.stderr
+    assert len(receiver.heard) == before
+
+    raise_quota(fresh)
+    assert fresh.json("alert", "test", "pulse")["has_arrived"]
 
 
 @pytest.mark.full

@@ -55,6 +55,17 @@ std::string Alerter::failing_names() const {
     return channels_->failing_names(node_->control->clock.now());
 }
 
+Task<std::string> Alerter::alarm_against_heartbeat() const {
+    const AlarmObservation observation = co_await observe_alarms(node_);
+    for (const Alarm& alarm : observation.alarms) {
+        // The advice for a failing destination is to test it.
+        if (alarm.severity != kInfo && alarm.name != name_of_alarm(AlarmId::kAlertFailing)) {
+            co_return alarm.name;
+        }
+    }
+    co_return std::string();
+}
+
 AlertTime Alerter::now() const {
     return {node_->control->clock.now(), node_->metadata->clocks_now()};
 }
@@ -104,7 +115,11 @@ proto::AlertState Alerter::own_rank() const {
 
 proto::AlertState Alerter::own_state() const {
     proto::AlertState state = own_rank();
-    for (const auto& [id, channel] : channels_->all()) *state.add_ledgers() = channel->ledger();
+    for (const auto& [id, channel] : channels_->all()) {
+        proto::AlertLedger* const ledger = state.add_ledgers();
+        *ledger = channel->ledger();
+        if (channel->is_retrying()) mark_as_retrying(node_->facts.name, ledger);
+    }
     if (node_->state == State::kServing && !state.has_cluster_view()) {
         *state.mutable_health() = own_member(*node_).health();
     }
@@ -207,10 +222,7 @@ Task<void> Alerter::observe() {
         observation.has_cluster_view ? time.steady - begun : runtime::Micros(0);
     next_observation_ = begun + (AlarmMonitor::pause_after_check(took) - std::chrono::seconds(1));
     apply(std::move(observation));
-    const proto::AlertState own = own_rank();
-    for (const auto& [id, channel] : channels_->all()) {
-        if (channel->is_due(time) && peers_.may_send(own, id, time.steady)) job_->wake();
-    }
+    if (!channels_to_send(time).empty()) job_->wake();
 }
 
 void Alerter::apply(AlarmObservation observation) {
@@ -229,12 +241,23 @@ void Alerter::apply(AlarmObservation observation) {
     for (const auto& channel : watched) channel->observe(observation, time);
 }
 
-// The step that follows a delivery tells the other members of it.
+// While a receiver is down, all members retry. They take turns, or each of them would deliver the
+// same message to a receiver that comes back and answers slowly. A first attempt does not wait,
+// because the member that makes it may be the only one that can reach the receiver.
+std::vector<std::shared_ptr<AlertChannel>> Alerter::channels_to_send(AlertTime time) const {
+    const proto::AlertState own = own_rank();
+    std::vector<std::shared_ptr<AlertChannel>> due;
+    for (const auto& [id, channel] : channels_->all()) {
+        if (channel->failing_since() && peers_.is_any_retrying(id)) continue;
+        if (peers_.may_send(own, id, time.steady) && channel->is_due(time)) due.push_back(channel);
+    }
+    return due;
+}
+
+// The step that follows a delivery, or the beginning of a retry, tells the other members of it.
 void Alerter::send_what_is_due() {
     const AlertTime time = now();
-    const proto::AlertState own = own_rank();
-    for (const auto& [id, channel] : channels_->all()) {
-        if (!peers_.may_send(own, id, time.steady) || !channel->is_due(time)) continue;
+    for (const auto& channel : channels_to_send(time)) {
         spawn_alert(&node_->feed->context(), &gate_, channel, time, [this] { job_->wake(); });
     }
 }

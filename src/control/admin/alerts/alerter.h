@@ -48,6 +48,9 @@ class Alerter {
     [[nodiscard]] AlertProgress progress_of(std::uint64_t destination) const;
     // Returns the names of the destinations to which this node has long been unable to send, or "".
     [[nodiscard]] std::string failing_names() const;
+    // Returns the name of an alarm that forbids the test of a heartbeat, or "". Its service cannot
+    // tell a test from a heartbeat, and would take it to mean that all is well.
+    runtime::Task<std::string> alarm_against_heartbeat() const;
 
   private:
     jobs::Step step();
@@ -69,6 +72,7 @@ class Alerter {
     void watch_alarms();
     runtime::Task<void> observe();
     void apply(AlarmObservation observation);
+    [[nodiscard]] std::vector<std::shared_ptr<AlertChannel>> channels_to_send(AlertTime time) const;
     void send_what_is_due();
 
     void keep_file();

@@ -39,6 +39,8 @@ class AlertChannel {
     void abort();
     // Returns when the current series of failed attempts began.
     [[nodiscard]] std::optional<runtime::Time> failing_since() const;
+    // Whether an attempt is under way that follows a failed one.
+    [[nodiscard]] bool is_retrying() const { return client_ != nullptr && failures_ > 0; }
 
   private:
     void record_attempt(const feed::Context& context, const std::string& error, AlertTime begun);

@@ -19,10 +19,11 @@ constexpr std::chrono::minutes kAlertFailingAfter{5};
 
 runtime::Task<void> send_alert(const feed::Context* context, const runtime::Gate* gate,
                                std::shared_ptr<AlertChannel> channel, AlertTime now,
-                               std::function<void()> on_told) {
-    if (!gate->is_open()) co_return;
+                               std::function<void()> on_news) {
+    if (!gate->is_open() || !channel->is_due(now)) co_return;
+    if (channel->failing_since() && on_news) on_news();
     const bool has_told = co_await channel->send(context, now);
-    if (has_told && on_told) on_told();
+    if (has_told && on_news) on_news();
 }
 
 }  // namespace
@@ -107,9 +108,9 @@ void AlertChannels::tell_while_closed(runtime::World* control, runtime::Gate* ga
 
 void spawn_alert(const feed::Context* context, runtime::Gate* gate,
                  std::shared_ptr<AlertChannel> channel, AlertTime now,
-                 std::function<void()> on_told) {
+                 std::function<void()> on_news) {
     runtime::spawn(context->control->executor, *gate, "alert",
-                   send_alert(context, gate, std::move(channel), now, std::move(on_told)));
+                   send_alert(context, gate, std::move(channel), now, std::move(on_news)));
 }
 
 }  // namespace hamster::admin

@@ -50,9 +50,9 @@ class AlertChannels {
 };
 
 // Runs AlertChannel::send() as a task of its own, so that no destination waits for another.
-// `on_told`, which may be null, is called when alarms have been delivered.
+// `on_news`, which may be null, is called when a retry begins, and when alarms have been delivered.
 void spawn_alert(const feed::Context* context, runtime::Gate* gate,
                  std::shared_ptr<AlertChannel> channel, AlertTime now,
-                 std::function<void()> on_told);
+                 std::function<void()> on_news);
 
 }  // namespace hamster::admin

@@ -91,4 +91,13 @@ bool merge_ledger(const proto::AlertLedger& other, std::uint64_t now_ms,
     return true;
 }
 
+void mark_as_retrying(const std::string& sender, proto::AlertLedger* ledger) {
+    ledger->clear_tried_ms();
+    ledger->set_sender(sender);
+}
+
+bool is_marked_as_retrying(const proto::AlertLedger& ledger) {
+    return ledger.tried_ms() == 0 && !ledger.sender().empty();
+}
+
 }  // namespace hamster::admin

@@ -33,4 +33,9 @@ std::chrono::milliseconds age_in_ledger(std::uint64_t date_ms, std::uint64_t now
 bool merge_ledger(const proto::AlertLedger& other, std::uint64_t now_ms,
                   proto::AlertLedger* ledger);
 
+// In the copy of a ledger that a member shows to the others, a sender without a date says that its
+// retry has begun and has no result yet. A merge ignores such an attempt.
+void mark_as_retrying(const std::string& sender, proto::AlertLedger* ledger);
+bool is_marked_as_retrying(const proto::AlertLedger& ledger);
+
 }  // namespace hamster::admin

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "admin/alerts/ledger.h"
+
 namespace hamster::admin {
 
 namespace {
@@ -27,9 +29,13 @@ void AlertPeers::set_members(const std::vector<base::NodeId>& others) {
 }
 
 void AlertPeers::record_state(base::NodeId node, proto::AlertState state) {
+    std::vector<std::uint64_t> retrying;
+    for (const proto::AlertLedger& ledger : state.ledgers()) {
+        if (is_marked_as_retrying(ledger)) retrying.push_back(ledger.destination());
+    }
     state.clear_ledgers();
     state.set_node_id(std::string(node.view()));
-    peers_[node] = {std::move(state), std::nullopt};
+    peers_[node] = {std::move(state), std::nullopt, std::move(retrying)};
 }
 
 void AlertPeers::record_silence(base::NodeId node, runtime::Time now) {
@@ -56,6 +62,12 @@ bool AlertPeers::may_send(const proto::AlertState& own, std::uint64_t destinatio
         const Peer& peer = one.second;
         if (peer.silent_since && now - *peer.silent_since >= kAlertTakeoverAfter) return true;
         return peer.state && !is_better_alert_sender(*peer.state, own, destination);
+    });
+}
+
+bool AlertPeers::is_any_retrying(std::uint64_t destination) const {
+    return std::ranges::any_of(peers_, [destination](const auto& one) {
+        return !one.second.silent_since && std::ranges::contains(one.second.retrying, destination);
     });
 }
 

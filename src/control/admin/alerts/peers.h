@@ -28,6 +28,8 @@ class AlertPeers {
     // Whether each member that may come before this node has been silent for some time.
     [[nodiscard]] bool may_send(const proto::AlertState& own, std::uint64_t destination,
                                 runtime::Time now) const;
+    // Whether a member that responds is in the middle of a retry to the destination.
+    [[nodiscard]] bool is_any_retrying(std::uint64_t destination) const;
     // Returns the health reports of the members that respond, and have no view of the cluster.
     [[nodiscard]] std::map<base::NodeId, proto::Health> health_reports() const;
 
@@ -35,6 +37,7 @@ class AlertPeers {
     struct Peer {
         std::optional<proto::AlertState> state;  // the latest, without its ledgers
         std::optional<runtime::Time> silent_since;
+        std::vector<std::uint64_t> retrying = {};  // destinations, according to those ledgers
     };
     std::map<base::NodeId, Peer> peers_;
 };

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/alerts/ledger.h"
+
 namespace hamster::admin::alert_peers_test {
 namespace {
 
@@ -51,6 +53,29 @@ TEST(AlertSender, ASilentOrUnknownMemberIsAwaitedForSomeTime) {
         peers.set_members({});
         EXPECT_TRUE(peers.may_send(own, kDestination, kStart + 1h));
     }
+}
+
+TEST(AlertSender, ARetryIsAwaitedUntilItEndsOrItsMemberIsSilent) {
+    proto::AlertState idle = state_of(200, true);
+    proto::AlertLedger* const failed = idle.add_ledgers();
+    failed->set_destination(kDestination);
+    failed->set_tried_ms(1);
+    failed->set_sender("n200");
+    proto::AlertState busy = idle;
+    mark_as_retrying("n200", busy.mutable_ledgers(0));
+
+    AlertPeers peers;
+    peers.record_state(node(200), busy);
+    EXPECT_TRUE(peers.is_any_retrying(kDestination));
+    EXPECT_FALSE(peers.is_any_retrying(kDestination + 1));
+    peers.record_silence(node(200), kStart);
+    EXPECT_FALSE(peers.is_any_retrying(kDestination));
+    peers.record_state(node(200), idle);
+    EXPECT_FALSE(peers.is_any_retrying(kDestination));
+
+    proto::AlertLedger merged;
+    merge_ledger(busy.ledgers(0), 1, &merged);
+    EXPECT_FALSE(is_marked_as_retrying(merged));
 }
 
 }  // namespace

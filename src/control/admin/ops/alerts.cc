@@ -171,6 +171,16 @@ Task<Result<AlertTest>> test_alert(AlertCall* node, AlertName request) {
     CO_TRY(jobs::check_egress_gate(context->egress_gate));
     CO_TRY_ASSIGN(alert_calls::Known one, alert_calls::find(*node, request.name));
     if (!one.opened) co_return AlertTest{.name = request.name, .error = one.info.error};
+    if (one.opened->is_heartbeat) {
+        const std::string alarm = co_await node->alerter->alarm_against_heartbeat();
+        if (!alarm.empty()) {
+            std::string why = fmt::format(
+                "it was not sent, because a heartbeat says that all is well, and the alarm {} is "
+                "active. See `hamster status`, and test it when that has ended",
+                alarm);
+            co_return AlertTest{.name = request.name, .error = std::move(why)};
+        }
+    }
     feed::PostOutcome outcome = co_await feed::send_alert_test(context, std::move(*one.opened));
     co_return AlertTest{.name = request.name,
                         .has_arrived = outcome.error.empty(),

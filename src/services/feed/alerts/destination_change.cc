@@ -239,6 +239,11 @@ Result<proto::Command> plan_alert(const meta::View& view, const Context& context
     *changes_url = old != nullptr && !keeps_url;
     proto::Command command;
     if (keeps_url && row.ca() == old->row.ca()) return command;
+    // Each change sends a test, which a heartbeat's service takes to mean that all is well. An
+    // access key alone must not be enough for that.
+    if (!change.url && old != nullptr && old->row.is_heartbeat()) {
+        return fail(Code::kInvalid, R"(to change a heartbeat, give its "url" again)");
+    }
     if (!keeps_url) {
         // An access key must not point the node at a cloud's instance metadata service.
         if (!change.is_on_node) {
