@@ -44,8 +44,6 @@ Task<Answer> Dialog::ask(Question question) {
     if (answer.is_yes && question.topic == Topic::kNodesCannotVote)
         nodes_without_vote_.insert(question.nodes.begin(), question.nodes.end());
     if (question.topic == Topic::kOnlyNode) is_only_node_ = answer.is_yes;
-    // A new disk may be mounted where the old one was.
-    if (answer.is_yes && question.topic == Topic::kNewDisk) gone_disks_.erase(answer.path);
     const bool is_loss = question.topic == Topic::kAcceptLoss;
     has_declined_loss_ = has_declined_loss_ || (is_loss && !answer.is_yes);
     if (!answer.is_yes || (!is_loss && question.topic != Topic::kTimeRight)) answers_[id] = answer;
@@ -58,6 +56,8 @@ Task<bool> Dialog::confirm(Question question) {
 }
 
 void Dialog::forget_agreements() {
+    // A new disk may have been put to use at the path of the old one.
+    for (const auto& [id, answer] : answers_) gone_disks_.erase(answer.path);
     std::erase_if(answers_, [](const auto& one) { return one.second.is_yes; });
     nodes_without_vote_.clear();
 }

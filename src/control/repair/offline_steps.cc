@@ -33,9 +33,11 @@ struct OfflineRun {
     OfflineReport report{};
 };
 
-Task<Result<std::unique_ptr<disks::DiskSet>>> open_disks_offline(const OfflineRun* run) {
+Task<Result<std::unique_ptr<disks::DiskSet>>> open_disks_offline(const OfflineRun* run,
+                                                                 bool only_checks) {
     disks::SetOptions wanted = node::set_options(run->process.control, run->options.disks);
     wanted.check_mounted = run->process.check_mounted;
+    wanted.only_checks = only_checks;
     return disks::DiskSet::open(run->process.control, run->process.drives, std::move(wanted));
 }
 
@@ -53,7 +55,7 @@ Task<std::string> node_name_on(const node::RemainingDisks* left) {
 Task<void> examine_disks_offline(OfflineRun* run) {
     OfflineReport& report = run->report;
     // This comes first, because it waits for sleeping disks, which the searches below do not.
-    auto opened = co_await open_disks_offline(run);
+    auto opened = co_await open_disks_offline(run, true);
     if (opened) {
         opened->reset();
     } else {
@@ -76,9 +78,17 @@ Task<void> examine_disks_offline(OfflineRun* run) {
 }
 
 Task<Result<void>> accept_lost_disks_offline(OfflineRun* run) {
-    CO_TRY(co_await node::check_lost_disks(run->process, run->options.disks));
+    CO_TRY_ASSIGN(const Reason reason,
+                  co_await node::check_lost_disks(run->process, run->options.disks));
     auto left = co_await node::inspect_remaining_disks(run->options.disks);
-    if (left && left->last_used_ms != 0) run->report.since = base::iso8601(left->last_used_ms);
+    if (reason == Reason::kNoCurrentMirror) {
+        // When these disks were last used says nothing about the age of their metadata.
+        run->report.warning =
+            "No disk that is left has a current copy of the metadata. A single node loses its "
+            "newer objects, or ALL of them, unless you have a file of `hamster backup-metadata`.";
+    } else if (left && left->last_used_ms != 0) {
+        run->report.since = base::iso8601(left->last_used_ms);
+    }
     left.reset();
     if (run->step.is_preview) co_return Result<void>{};
     co_return co_await node::accept_lost_disks(run->process, run->options);
@@ -205,7 +215,8 @@ Task<Result<void>> take_offline_step(OfflineRun* run, base::Remedy remedy) {
     using enum base::Remedy;
     if (remedy == kAcceptLostDisks) co_return co_await accept_lost_disks_offline(run);
     if (remedy == kReplaceMissingDisk) co_return co_await replace_missing_disk_offline(run);
-    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set, co_await open_disks_offline(run));
+    CO_TRY_ASSIGN(const std::unique_ptr<disks::DiskSet> set,
+                  co_await open_disks_offline(run, false));
     run->options.disks.set = set.get();
     runtime::World* const world = set->world();
     if (remedy == kRecover) co_return co_await recover_offline(run, world, nullptr, "");

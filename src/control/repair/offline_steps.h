@@ -18,7 +18,7 @@ namespace hamster::repair {
 struct OfflineStep {
     // kRecover, kRestoreMetadata, kRejoin, kDropUnknownShards, kAcceptLostDisks,
     // kReplaceMissingDisk, kRenameEpochFile or kRestoreFile. Without one, the disks are only
-    // opened, as a start opens them, and the report says what was found.
+    // examined, and the report says what was found.
     std::optional<base::Remedy> remedy{};
     bool is_preview = true;  // it only reports, or fails as the step would
     std::string disk{};      // kReplaceMissingDisk: the path of the missing disk
@@ -39,7 +39,8 @@ struct OfflineReport {
     std::string obstacle{};  // admin::reason_name() of why the disks do not open, or empty
     std::string obstacle_text{};
 
-    // kRecover and kRestoreMetadata. kReplaceMissingDisk and kAcceptLostDisks set only `since`.
+    // kRecover and kRestoreMetadata. kReplaceMissingDisk sets only `since`, and kAcceptLostDisks
+    // either that or `warning`.
     bool loses_nothing = false;
     std::uint64_t state_index = 0;
     std::string since{};                      // the date of the state that is left

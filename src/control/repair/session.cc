@@ -155,7 +155,11 @@ Task<void> Session::examine_disks() {
         found.set_obstacle(admin::reason_named(found.offline.obstacle),
                            found.offline.obstacle_text);
     } else {
-        found.not_known = "the node does not run, and only a start can tell what else is wrong";
+        std::vector<DiskName> unusable = found.disks_down();
+        for (DiskName& disk : found.read_only_disks()) unusable.push_back(std::move(disk));
+        found.not_known =
+            fmt::format("the node does not run, {}and only a start can tell what else is wrong",
+                        unusable.empty() ? "" : disks_text(unusable) + " cannot be used, ");
     }
 }
 

@@ -200,10 +200,11 @@ StepTask StoppedStep::accept_lost_disks() {
     const OfflineStep step{.remedy = Remedy::kAcceptLostDisks};
     CO_TRY_ASSIGN(const OfflineReport preview, co_await run(step));
     const Cost cost{.loss = step_.loss, .since = preview.since};
-    co_return co_await perform_with_consent(
-        step, "", cost,
+    std::string facts =
         "The node will go on with the disks that are left. Objects that need the others cannot be "
-        "read.");
+        "read.";
+    if (!preview.warning.empty()) facts += " " + preview.warning;
+    co_return co_await perform_with_consent(step, "", cost, std::move(facts));
 }
 
 StepTask StoppedStep::replace_missing_disk() {

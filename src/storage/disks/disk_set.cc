@@ -105,7 +105,7 @@ class DiskSetImpl final : public DiskSet {
 
 Task<Result<void>> DiskSetImpl::start() {
     auto done = co_await start_set(&set_);
-    CO_TRY(done);
+    if (!done || set_.options.only_checks) co_return done;
     if (!set_.options.fast_dir.empty()) {
         const auto attached = co_await attach_fast_dir(&set_);
         if (!attached) {

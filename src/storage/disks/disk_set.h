@@ -50,6 +50,9 @@ struct SetOptions {
     // Set by `hamster recover -lost-disks`: starts with the disks that are present, even without a
     // quorum of them. See may_be_stale().
     bool accepts_too_few = false;
+    // open() only finds out whether the labels make a quorum. It locks and writes nothing, and the
+    // set that it returns must not be used.
+    bool only_checks = false;
     // The missing disks are given up only if add() would take this one.
     std::optional<NewDisk> replacement;
     // I/O that takes longer cuts the drive off; see Drive::guard().

@@ -21,6 +21,7 @@ from repair import (
     DID_NOT_HELP,
     DISKS_GONE,
     METADATA_BACKUP,
+    NEW_DISK,
     repair,
     run_repair,
 )
@@ -36,7 +37,7 @@ def unattended(node, *flags):
 
 def files_of(node):
     found = (file for path in node.paths for file in Path(path).rglob("*") if file.is_file())
-    return {file: file.stat().st_size for file in found}
+    return {file: hash(file.read_bytes()) for file in found}
 
 
 def is_alive(pid):
@@ -111,6 +112,43 @@ def test_a_dry_run_shows_the_steps_and_changes_nothing(broken):
     assert "Nothing has been changed." in run.text
     assert json.loads(unattended(broken, "-dry-run", "-json").stdout)["verdict"] == "planned"
     assert files_of(broken) == before
+
+
+@pytest.mark.full
+def test_a_dry_run_leaves_disks_alone_that_are_enough_for_a_start(tmp_path):
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        assert node.stop() == 0
+        empty(node.paths[0])
+        before = files_of(node)
+        run = run_repair(["-dry-run", "-data-dir", node.data_dir, *node.flags])
+        assert run.code == 1 and f"{node.paths[0]} cannot be used" in run.text, run.text
+        assert files_of(node) == before
+
+
+@pytest.mark.full
+def test_it_says_if_the_disks_that_are_left_have_no_metadata(tmp_path):
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        assert node.stop() == 0
+        for path in node.paths:
+            if any(Path(path).glob("meta/log/*")):
+                empty(path)
+        run = repair(node, {DISKS_GONE: "y"})
+        assert run.questions[-1] == ACCEPT_LOSS, run.text
+        assert "or ALL of them" in run.text and "All changes after" not in run.text
+
+
+@pytest.mark.full
+def test_a_disk_stays_gone_if_the_new_one_at_its_path_is_refused(tmp_path):
+    with node_on(tmp_path, 3) as node:
+        fill(node.found())
+        assert node.stop() == 0
+        empty(node.paths[2])
+        Path(node.paths[2], "foreign").touch()
+        run = repair(node, {DISKS_GONE: "y", NEW_DISK: iter([node.paths[2]])})
+        assert "it is not empty" in run.text
+        assert run.next.startswith("Mount a new, empty disk"), run.text
 
 
 @pytest.mark.full

@@ -198,22 +198,43 @@ Task<Result<std::vector<Present>>> attach_labelled(SetState* set,
     co_return present;
 }
 
-std::unexpected<Error> too_few_disks(SetState* set) {
+std::unexpected<Error> too_few_disks(SetState* set, const Numbers& there, bool has_mirror) {
     const SetRecord& record = set->quorum.record();
     std::string missing;
     for (const Entry& entry : record.disks()) {
-        if (set->working(entry.key())) continue;
+        if (there.contains(entry.number())) continue;
         missing += fmt::format("d{} ({}{}): {}. ", entry.number(), entry.path(),
                                entry.serial().empty() ? "" : ", serial " + entry.serial(),
                                set->absences[entry.key()].why);
     }
-    const bool has_mirror = !set->quorum.attached_disks(Role::kMirror).empty();
     return base::fail_with_advice(
         Code::kPrecondition, has_mirror ? Reason::kTooFewDisks : Reason::kNoCurrentMirror,
         fmt::format("this node finds {} of its {} disks, and the "
                     "metadata there {} out of date. {}All data is kept",
-                    set->quorum.attached_disks().size(), record.disks_size(),
-                    has_mirror ? "may be" : "is", missing));
+                    there.size(), record.disks_size(), has_mirror ? "may be" : "is", missing));
+}
+
+std::unexpected<Error> too_few_disks(SetState* set) {
+    return too_few_disks(set, numbers_of(set->quorum.attached_disks()),
+                         !set->quorum.attached_disks(Role::kMirror).empty());
+}
+
+// Judges by the labels alone, because attaching a disk can set its metadata aside.
+Result<void> check_start_quorum(SetState* set, const std::vector<ScannedPath>& scanned_paths,
+                                bool have_mirrors_returned) {
+    const SetRecord& record = set->quorum.record();
+    TRY_ASSIGN(const auto found, scanned_paths_by_key(set, scanned_paths));
+    Numbers there;
+    for (const Entry& entry : record.disks()) {
+        if (found.contains(entry.key())) {
+            there.insert(entry.number());
+        } else {
+            set->record_absence(entry, scanned_paths);
+        }
+    }
+    const bool has_mirror = have_mirrors_returned || has_current_mirror(record, scanned_paths);
+    if (has_mirror && is_start_quorum(record, there)) return {};
+    return too_few_disks(set, there, has_mirror);
 }
 
 // Goes on without a quorum. The record gets a higher `era`, which like a Raft term outranks any
@@ -354,6 +375,8 @@ Task<Result<void>> start_labelled(SetState* set, SearchResult found, SetRecord n
     if (!found.node.is_zero()) set->node = found.node;
     Numbers returned;
     if (!has_run) returned = co_await returned_mirrors(found.scanned_paths, newest);
+    if (set->options.only_checks)
+        co_return check_start_quorum(set, found.scanned_paths, !returned.empty());
     CO_TRY_ASSIGN(auto present,
                   co_await attach_labelled(set, found.scanned_paths, has_run, returned));
     // Half of the disks suffice for a record of this process: had another process started since, it
