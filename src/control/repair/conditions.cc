@@ -280,7 +280,11 @@ std::optional<Question> question_for(const Findings& found, const Problem& probl
                                      "metadata turns up, which only costs space. Ending "
                                      "that stops this node for a moment. Lifecycle rules then "
                                      "delete again, also those that were removed in the lost "
-                                     "time, so check them and the object locks first."};
+                                     "time, so check them and the object locks first.\n"
+                                     "If you have found a newer file of `hamster backup-metadata`, "
+                                     "say no: stop the node, and run `hamster recover -from FILE`. "
+                                     "`hamster repair` then brings back the objects that were "
+                                     "written since the recovery."};
         case When::kOriginalGone:
             return Question{.topic = Topic::kOriginalStopped,
                             .facts = facts +
