@@ -38,6 +38,11 @@ def alarms(node, severity):
     return {one["name"] for one in node.status()["alarms"] if one["severity"] == severity}
 
 
+def test_the_guide_is_one_short_page():
+    guide = Path(__file__).parents[3] / "docs/guides/recovery.md"
+    assert len(guide.read_text().split()) <= 1450
+
+
 @pytest.mark.quick
 def test_a_dead_disk_is_replaced(tmp_path):
     with node_on(tmp_path, 4) as node:
@@ -53,6 +58,7 @@ def test_a_dead_disk_is_replaced(tmp_path):
         assert run.code == 0, run.text
         assert "Problem: " in run.text
         assert run.has_run(f"hamster disk replace n1/d3 {new}"), run.text
+        assert "disk add" not in run.text.partition("Running: ")[0]
         assert ACCEPT_LOSS not in run.questions
         assert f"The node remembers {new}." in run.text
         assert f"does not use {node.paths[2]}" in run.text and "from the settings" in run.text
@@ -170,6 +176,13 @@ def test_a_damaged_epoch_file_is_set_aside(tmp_path):
         run = repair(node, {DID_NOT_HELP: "y"})
         assert Path(node.data_dir, "cluster.epoch.damaged").read_text() == "rot", run.text
         check(node.start())
+        shown = node.verb("status").stdout
+        assert "knows of no recovery" in shown and "went back to the metadata" not in shown
+        assert "revoked keys" not in shown and node.status()["recovered_to"] is None
+        assert "lost time" not in run.text
+
+        run = repair(node, {NOTHING_NEWER: "y"})
+        assert run.code == 0 and ACCEPT_LOSS not in run.questions, run.text
 
 
 @pytest.mark.full
@@ -275,6 +288,8 @@ def test_one_of_two_nodes_goes_on_alone(tmp_path):
         assert run.has_run(f"hamster remove {founder.name} -lost"), run.text
         assert "hamster optimize" in run.next, run.text
         assert last.start().verb("optimize").returncode == 0
+        assert "optimize" not in last.verb("status").stdout
+        assert "optimize" not in last.verb("repair", "-dry-run").stdout
         run = repair(last)
         assert (run.code, run.questions) == (0, []), run.text
         all_there(last, stored)
