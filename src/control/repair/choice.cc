@@ -82,7 +82,9 @@ NextAction task_after_no(const Problem& problem, std::size_t index) {
     // The plan leaves no remark out, so it begins with the same ones.
     for (const admin::RepairStep& remark : std::span(problem.planned.steps).first(index))
         next.text += remark.text + " ";
-    next.text += "Run `hamster repair` again when you can answer yes.";
+    next.text += problem.advice.steps()[index].when == base::When::kSideGivenUp
+                     ? "Run `hamster repair` on each node of the side that you give up."
+                     : "Run `hamster repair` again when you can answer yes.";
     return next;
 }
 
@@ -286,6 +288,13 @@ Task<Choice> choose_step(Session* session) {
     for (const Problem& problem : found.problems) {
         if (problem.is(admin::AlarmId::kOtherCluster) || problem.is(admin::AlarmId::kNodeRunsTwice))
             co_return Choice{.next = problem.as_next()};
+    }
+    // The nodes of the other side only seem to be down, so none is replaced or given up. A side
+    // without a leader may need other steps before it can be kept.
+    for (const Problem& problem : found.problems) {
+        if (!problem.is(admin::AlarmId::kTwoClusters) || !found.has_leader()) continue;
+        AdviceWalk walk(session, &problem, Pass::kLosing);
+        co_return co_await walk.run();
     }
     Choice choice = co_await walk_problems(session, Pass::kHarmless, false);
     if (choice.problem != nullptr) co_return choice;

@@ -438,6 +438,40 @@ TEST(RepairEngine, AfterARecoveryTheStoreCanGoOnWithoutALostNode) {
                                    "POST /v1/cluster/remove"}));
 }
 
+TEST(RepairEngine, EachSideOfTwoClustersIsOnlyAskedWhetherItIsGivenUp) {
+    for (const bool is_recovered_side : {true, false}) {
+        ScriptedNode node;
+        lose_node_before_recovery(&node);
+        if (is_recovered_side) {
+            node.status.cluster->view->notes = {
+                "n2 has not followed the last `hamster recover` yet"};
+        } else {
+            node.raise(AlarmId::kTwoClusters, "");
+        }
+        EXPECT_TRUE(next_of(node.run()).text.contains("on each node of the side that you give up"));
+        EXPECT_EQ(node.events, Events{asked(Topic::kSideGivenUp)});
+    }
+}
+
+TEST(RepairEngine, ANodeThatFollowsARecoveryLateIsNoOtherSide) {
+    ScriptedNode node;
+    node.status.cluster->view->notes = {"n2 has not followed the last `hamster recover` yet"};
+    node.on_wait = [&node] {
+        if (node.now >= seconds(30)) node.status.cluster->view->notes.clear();
+    };
+    EXPECT_EQ(node.run().verdict, Verdict::kWell);
+    EXPECT_EQ(node.events, Events());
+}
+
+TEST(RepairEngine, ADrainedNodeIsRemovedAndNotReplaced) {
+    ScriptedNode node;
+    node.add_member("n2", admin::MemberState::kDown).leaving = true;
+    node.raise(AlarmId::kNodeDown, "n2");
+    const std::string text = next_of(node.run()).text;
+    EXPECT_TRUE(text.contains("`hamster remove n2`")) << text;
+    EXPECT_FALSE(text.contains("-replaces")) << text;
+}
+
 TEST(RepairEngine, EachNoKeepsALostNode) {
     for (const Topic topic : {Topic::kNodesGone, Topic::kNoReplacement, Topic::kAcceptLoss}) {
         ScriptedNode node;

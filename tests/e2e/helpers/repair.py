@@ -23,6 +23,7 @@ NO_REPLACEMENT = "Do you want to go on without these nodes, and not replace them
 NOTHING_NEWER = "Are you sure that no disk, node or backup with newer metadata will turn up?"
 DID_NOT_HELP = "Have you done that, and it did not help?"
 ORIGINAL_STOPPED = "Is every other store from the same files stopped for good?"
+SIDE_GIVEN_UP = "Do you keep the other side, and give up the side of this node?"
 ACCEPT_LOSS = "Do you accept this loss?"
 NEW_DISK = "Where is the new, empty disk mounted?"
 METADATA_BACKUP = "Where is your newest file of `hamster backup-metadata`?"

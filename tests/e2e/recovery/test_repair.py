@@ -25,6 +25,7 @@ from repair import (
     NOTHING_NEWER,
     ORIGINAL_STOPPED,
     SAVED_KEYS,
+    SIDE_GIVEN_UP,
     repair,
 )
 from several_disks import check, do, empty, fill, node_on, refusal
@@ -293,3 +294,38 @@ def test_one_of_two_nodes_goes_on_alone(tmp_path):
         run = repair(last)
         assert (run.code, run.questions) == (0, []), run.text
         all_there(last, stored)
+
+
+@pytest.mark.full
+def test_the_recovered_side_is_given_up_only_while_another_side_leads(tmp_path):
+    with Cluster(tmp_path) as cluster:
+        cluster.wait_profile("2+1")
+        hasty, *others = cluster.nodes
+        stored = recovery_steps.fill(hasty)
+        for node in cluster.nodes:
+            node.kill()
+        recovery_steps.recovered(hasty)
+        stored |= recovery_steps.fill(hasty.start(), "alone")
+        assert hasty.stop() == 0
+
+        def start_others():
+            for node in others:
+                node.start(wait=False)
+            for node in others:
+                node.wait_ready()
+
+        def yes_while_the_others_are_stopped_too():
+            for node in others:
+                node.kill()
+            yield "y"
+
+        start_others()
+        stored |= recovery_steps.fill(others[0], "meanwhile")
+        run = repair(hasty, {SIDE_GIVEN_UP: yes_while_the_others_are_stopped_too()})
+        assert run.questions[0] == SIDE_GIVEN_UP, run.text
+        assert "this node keeps its metadata" in run.text and not run.has_run("-rejoin"), run.text
+
+        start_others()
+        run = repair(hasty, {SIDE_GIVEN_UP: "y"})
+        assert run.has_run("-rejoin") and run.has_run("history -restore"), run.text
+        all_there(hasty.start(), stored)
