@@ -118,7 +118,7 @@ Task<Result<std::string>> restore_bucket_from(Session* session, const admin::Bac
     if (!job || !error.empty()) {
         session->steps.back().error = error;
         const bool is_unopened = job && job->snapshot.empty();
-        co_return fmt::format("{}.{}", error,
+        co_return fmt::format("{}{}{}", error, error.ends_with('?') ? "" : ".",
                               is_unopened ? " " + how_to_reach(session->found, *backup) : "");
     }
     std::uint64_t& lost = count->lost_by_bucket[bucket];
@@ -209,6 +209,9 @@ StepTask restore_lost_objects(Session* session) {
     const Question question{.topic = Topic::kDidNotHelp,
                             .facts = unreadable_text(count) + round.obstacles,
                             .remedy = Remedy::kRestoreLostObjects};
+    // Other steps come before the end of the run, and a scrub can take hours.
+    if (session->mode != Mode::kInteractive && !was_asked)
+        session->tell(Notice::Kind::kRemark, question.facts);
     const bool is_given_up = co_await session->dialog.confirm(question);
     if (session->mode == Mode::kInteractive && !was_asked) {
         // Whatever the answer is, the disk may have been plugged in while the question was open.

@@ -61,10 +61,13 @@ def test_lost_objects_come_back_and_deleted_ones_do_not(tmp_path):
         assert (run.code, run.questions) == (1, [DID_NOT_HELP]), run.text
         assert f"Plug in its disk, and mount it so that {usb}/hamster" in run.next, run.text
 
-        usb.rmdir()
-        safe.rename(usb)
-        run = repair(node)
-        assert (run.code, run.questions) == (0, []), run.text
+        def plug_in_and_say_no():
+            usb.rmdir()
+            safe.rename(usb)
+            yield "n"
+
+        run = repair(node, {DID_NOT_HELP: plug_in_and_say_no()})
+        assert (run.code, run.questions) == (0, [DID_NOT_HELP]), run.text
         assert run.has_run("hamster backup restore usb -bucket kept -lost"), run.text
         assert node.json("objects", "-lost")["objects"] == []
         assert client.request("GET", "/box/lost")[2] == lost
