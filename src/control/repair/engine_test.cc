@@ -472,6 +472,23 @@ TEST(RepairEngine, ADrainedNodeIsRemovedAndNotReplaced) {
     EXPECT_FALSE(text.contains("-replaces")) << text;
 }
 
+TEST(RepairEngine, AFirstSiteThatReturnsDuringTheQuestionStaysTheFirst) {
+    for (const bool returns : {false, true}) {
+        ScriptedNode node;
+        admin::SiteStatus& site = node.status.here.site.emplace();
+        site.role = admin::SiteRole::kSecond;
+        site.last_seen = "2027-01-02T03:04:05.000Z";
+        node.raise(AlarmId::kSiteSilent, "");
+        node.agree_to({Topic::kFirstSiteLost, Topic::kAcceptLoss});
+        node.effects[asked(Topic::kAcceptLoss)] = [&] {
+            if (returns) site.last_seen = "2027-01-02T03:09:00.000Z";
+        };
+        (void)node.run();
+        EXPECT_TRUE(node.questions.back().facts.contains("the disks of the first site"));
+        EXPECT_EQ(node.has_done("POST /v1/site/promote"), !returns);
+    }
+}
+
 TEST(RepairEngine, EachNoKeepsALostNode) {
     for (const Topic topic : {Topic::kNodesGone, Topic::kNoReplacement, Topic::kAcceptLoss}) {
         ScriptedNode node;

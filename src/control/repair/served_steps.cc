@@ -221,6 +221,14 @@ StepTask promote_this_site(Session* session, admin::SiteStatus site) {
         fmt::format("This site will take writes, with what has arrived here. {}",
                     fmt::join(site.reasons, " ")));
     if (!agrees) co_return unchanged_step();
+    // A person can take long to answer, and a promotion makes a first site that works read-only.
+    CO_TRY_ASSIGN(const auto now, co_await session->call<admin::Status>("GET /v1/status"));
+    if (!now.here.site || now.here.site->last_seen != site.last_seen) {
+        session->tell(Notice::Kind::kRemark,
+                      "The first site has answered meanwhile, or somebody else has promoted this "
+                      "one. Nothing was changed.");
+        co_return unchanged_step();
+    }
     session->begin_step(Remedy::kPromoteSite, "", cost);
     const admin::PromoteSiteRequest request{.agreed = true};
     CO_TRY_ASSIGN(const auto promoted,

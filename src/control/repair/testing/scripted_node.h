@@ -105,7 +105,7 @@ class ScriptedNode final : public Environment {
     }
 
     runtime::Task<Answer> ask(Question question) override {
-        events.emplace_back(question_text(question.topic));
+        happen(std::string(question_text(question.topic)));
         questions.push_back(question);
         co_return answers[question.topic];
     }
