@@ -271,8 +271,8 @@ std::optional<Question> question_for(const Findings& found, const Problem& probl
                     .topic = Topic::kNothingNewer,
                     .facts = facts +
                              " If this store has never been recovered or set back, no newer "
-                             "metadata exists. Ending the precaution stops this node for a moment, "
-                             "and lets lifecycle rules delete again."};
+                             "metadata exists. Ending the precaution stops this node for a moment. "
+                             "Lifecycle rules then delete again."};
             }
             return Question{.topic = Topic::kNothingNewer,
                             .facts = facts +

@@ -732,6 +732,12 @@ TEST(RepairEngine, TheEndOfARecoveryWaitsForAllDisksAndWarnsOfLifecycleRules) {
     node.run();
     ASSERT_EQ(node.questions.size(), 1U);
     EXPECT_TRUE(node.questions[0].facts.contains("Lifecycle rules then delete again"));
+    EXPECT_FALSE(node.questions[0].facts.contains("lost time"));
+
+    node.status.here.recovered_to = "2027-01-02T03:04:05.000Z";
+    node.run();
+    EXPECT_TRUE(node.questions.back().facts.contains(
+        "Lifecycle rules then delete again, also those that were removed in the lost time"));
 }
 
 TEST(RepairEngine, NumbersThatComeBackAreNoProgress) {
