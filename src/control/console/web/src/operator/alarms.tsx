@@ -103,7 +103,7 @@ function AlarmCard({ alarms, steps, problems, status }: AlarmCardProps) {
   // Their advice differs only in the names in its commands.
   const others = alarms.filter(({ action }) => action !== first.action).map((one) => one.subject);
   const same = others.length > 0 ? ` ${t.operator.sameFor(formatList(others))}` : "";
-  // The action also has the steps that cannot apply now, so it stands in only for a missing plan.
+  // The action has only some of the steps, so it stands in only for a missing plan.
   const remarks = problems[0]?.steps.map(({ text }) => text).join(" ") ?? first.action;
   const advice = problems.some(hasRemedy) ? (
     <div class="stack tight">
