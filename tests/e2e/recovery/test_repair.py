@@ -139,6 +139,7 @@ def test_lost_metadata_comes_from_its_backup(tmp_path):
 
         run = repair(node, TO_THE_END | {METADATA_BACKUP: backup})
         assert run.has_run(f"hamster recover -from {backup}"), run.text
+        assert "If you have found a newer file" in run.text
         assert ACCEPT_LOSS in run.questions
         check(node.start())
 
