@@ -183,8 +183,10 @@ def test_a_damaged_epoch_file_is_set_aside(tmp_path):
         assert "revoked keys" not in shown and node.status()["recovered_to"] is None
         assert "lost time" not in run.text
 
+        assert node.stop() == 0
         run = repair(node, {NOTHING_NEWER: "y"})
-        assert run.code == 0 and ACCEPT_LOSS not in run.questions, run.text
+        assert "Nothing is left to repair" in run.text and ACCEPT_LOSS not in run.questions
+        check(node.start())
 
 
 @pytest.mark.full
