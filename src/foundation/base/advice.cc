@@ -122,8 +122,8 @@ std::string_view words_for(Remedy remedy) {
         case Remedy::kPromoteSite:
             return "run `hamster site promote` here";
         case Remedy::kRestoreLostObjects:
-            return "repair the lost objects from a backup, if there is one, with `hamster backup "
-                   "restore NAME -bucket BUCKET -lost`";
+            return "repair the lost objects from a backup, if there is one: run `hamster backup "
+                   "restore` with -lost";
         case Remedy::kRemoveLostDisk:
             return "give up the disks that are down with `hamster disk remove DISK -lost`";
         case Remedy::kRemoveLostNode:
