@@ -38,6 +38,8 @@ NAMED = {
     "::test_a_disk_with_a_password_that_the_store_never_knew_gets_the_present_one",
     "backup restore": "e2e/backups/test_backup_folder.py"
     "::test_a_restore_from_a_hidden_folder_goes_on_without_its_command",
+    "backup restore -bucket": "e2e/backups/test_backup_restore.py"
+    "::test_a_resumed_restore_adds_nothing_that_a_client_has_deleted",
     "backup restore -cancel": "e2e/backups/test_backup_restore.py"
     "::test_a_cancelled_restore_names_the_buckets_that_lack_their_settings",
     "backup restore -watch": "e2e/backups/test_backup_safety.py"
@@ -52,6 +54,7 @@ NAMED = {
     "import -fetch-back": "guides/test_sites.py::fetch_back",
     "import status": "e2e/admin/test_endpoint.py::SCRIPT",
     "init": "e2e/node/test_configuration.py::test_a_file_from_windows_is_enough_for_all_commands",
+    "join -node -replaces -token": "guides/test_cluster.py::test_cluster",
     "objects -at-risk": "e2e/admin/test_objects_verb.py::test_a_lone_node_has_everything_at_risk",
     "publish": "e2e/objects/test_website_publish.py::test_a_yes_covers_only_what_was_asked",
     "remote set -bytes-per-second": "e2e/backups/test_store_flags.py"

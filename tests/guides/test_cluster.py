@@ -27,7 +27,7 @@ def test_cluster(page, lab, server):
     server.follow(page["reset-dates"], answers=["y"])
 
     third.switch_off()
-    join(page["-replaces"])
+    join(page["join -node n4 -listen 10.0.0.4:7946 -replaces n3 -token"])
     server.run("! hamster status | grep -w n3", wait_s=120)
     join(add)  # or the drain would wait for a smaller profile, which takes a minute
     server.run(SETTLED, wait_s=120)
