@@ -9,6 +9,7 @@
 
 #include "repair/conditions.h"
 #include "repair/steps.h"
+#include "runtime/real/deleted_files.h"
 
 namespace hamster::repair {
 
@@ -288,6 +289,16 @@ Task<Choice> choose_step(Session* session) {
     for (const Problem& problem : found.problems) {
         if (problem.is(admin::AlarmId::kOtherCluster) || problem.is(admin::AlarmId::kNodeRunsTwice))
             co_return Choice{.next = problem.as_next()};
+    }
+    // Many steps stop the node, which would destroy the deleted files that it still holds open.
+    for (const Problem& problem : found.problems) {
+        if (!problem.is(admin::AlarmId::kDiskFailed) || is_for_other_node(found, problem) ||
+            !problem.planned.alarm.text.contains(runtime::kFilesDeleted))
+            continue;
+        NextAction next = problem.as_next();
+        next.text = fmt::format("{}. Then stop the node, and run `hamster repair` again.",
+                                runtime::kCopyBeforeRestart);
+        co_return Choice{.next = std::move(next)};
     }
     // The nodes of the other side only seem to be down, so none is replaced or given up. A side
     // without a leader may need other steps before it can be kept.

@@ -6,7 +6,7 @@ hamster_module(runtime
         real/drives/calls.cc real/drives/devices.cc real/drives/drives.cc real/drives/threads.cc
         real/drives/hang_watchdog.cc real/network.cc real/node_tls.cc real/ignored_names.cc
         real/folder/linux_folder.cc real/folder/listing.cc real/folder/permissions.cc real/folder/reader.cc
-        real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
+        real/open_files.cc real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
         real/socket.cc real/space.cc real/systemd_notifier.cc real/text_file.cc real/tls.cc real/tls_context.cc
         real/tls_write_buffer.cc real/unix_socket.cc
     DEPS hamster_base ext_cares ext_openssl)

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "runtime/real/deleted_files.h"
 
 namespace hamster::disks {
 
@@ -20,6 +21,19 @@ constexpr Micros kProbeHangsAfter = std::chrono::seconds(15);
 constexpr std::uint64_t kFailsAfterProbes = 2;
 constexpr std::uint64_t kMostReadBack = 1U << 16U;  // bytes; the probe file is smaller
 constexpr int kMostSkippedIntervals = 60;
+// The folders whose open files hold acknowledged writes: the shards, and the Raft log.
+constexpr const char* kFolderOfSegments = "shards/segments";
+constexpr const char* kFolderOfRaftLog = "meta/log";
+
+Task<void> look_for_deleted_files(runtime::Disk* disk) {
+    auto* const files = dynamic_cast<runtime::DeletedFiles*>(disk);
+    if (files == nullptr || files->has_deleted_files()) co_return;
+    std::vector<std::string> folders{kFolderOfSegments, kFolderOfRaftLog};
+    co_await files->find_deleted_files(std::move(folders));
+    if (!files->has_deleted_files()) co_return;
+    LOG_ERROR("disks", "{} accepts no new data: {}. {}", disk->real_path(""),
+              runtime::kFilesDeleted, runtime::kCopyBeforeRestart);
+}
 
 }  // namespace
 
@@ -88,6 +102,7 @@ void HealthMonitor::start() {
 // Even after a slow probe, the disk gets a pause of half an interval before the next one.
 jobs::Step HealthMonitor::probe_if_due() {
     const runtime::Time due = control_->clock.now() + interval_;
+    co_await look_for_deleted_files(&control_->disk);
     if (!mark_.empty() && !is_emptied_) {
         const auto found = co_await control_->disk.inode(mark_);
         is_emptied_ = !found && found.error().code == Code::kNotFound;
@@ -138,6 +153,8 @@ Task<void> HealthMonitor::probe() {
 }
 
 std::string HealthMonitor::failure() const {
+    const auto* const files = dynamic_cast<const runtime::DeletedFiles*>(&control_->disk);
+    if (files != nullptr && files->has_deleted_files()) return std::string(runtime::kFilesDeleted);
     if (is_emptied_) return "its files are gone";
     if (probing_since_ && control_->clock.now() - *probing_since_ >= kProbeHangsAfter) {
         return "its disk hangs";

@@ -11,6 +11,7 @@
 #include "admin/ops/status_texts.h"
 #include "base/units.h"
 #include "cluster/rollback/rollback_detector.h"
+#include "runtime/real/deleted_files.h"
 #include "s3/auth/signature_checks.h"
 
 namespace hamster::admin {
@@ -241,6 +242,13 @@ void raise_for_node(const MemberStatus& member, Alarms* alarms) {
         alarms->raise(AlarmId::kRedundancyLowered, "", member.vitals->less_redundancy);
     }
     const NodeAlarmChecks checks(&member, alarms);
+    // The other alarms of this node would advise a restart without the warning.
+    if (member.refusal == runtime::kFilesDeleted) {
+        alarms->raise(AlarmId::kDiskFailed, member.node,
+                      fmt::format("{} accepts no new data: {}. {}", member.node, member.refusal,
+                                  runtime::kCopyBeforeRestart));
+        return;
+    }
     checks.check_metadata();
     checks.check_history();
     checks.check_space();

@@ -9,6 +9,7 @@
 #include "node/startup_wait.h"
 #include "objects/data_path.h"
 #include "reconcile/reconciler.h"
+#include "runtime/real/deleted_files.h"
 
 namespace hamster::node {
 
@@ -35,6 +36,10 @@ Micros pause_after_failures(const Options& options, std::uint32_t failures) {
 disks::Member without_drive(disks::Member member) {
     member.drive.reset();
     return member;
+}
+
+bool holds_deleted_files(const SupervisedDiskPtr& supervised) {
+    return supervised->disk->watch().failure() == runtime::kFilesDeleted;
 }
 
 Task<bool> stop_store_of(SupervisedDiskPtr supervised) {
@@ -318,7 +323,14 @@ void DiskSupervisor::take_out_failed_disks() {
         }));
     // If many disks are stuck, the cause is the machine or a controller, and may be transient.
     const bool are_few_stuck = moving > 0 && used.size() - moving <= std::max(parity_, 1U);
+    // Taking a disk out closes its deleted files, so the other disks must be able to rebuild them.
+    const auto deleted = static_cast<std::size_t>(std::ranges::count_if(used, holds_deleted_files));
+    const bool can_rebuild = disks_.size() - used.size() + deleted <= parity_;
     for (const SupervisedDiskPtr& supervised : used) {
+        if (holds_deleted_files(supervised)) {
+            if (can_rebuild) set_->take_out(supervised->member.id, "its files are gone");
+            continue;
+        }
         const bool holds_up = (supervised->member.is_mirror || supervised->member.has_store) &&
                               are_few_stuck && supervised->disk->drive()->stuck_for() >= limit;
         std::string why = holds_up ? "it hangs" : supervised->disk->watch().failure();
@@ -345,6 +357,8 @@ void DiskSupervisor::update_hang_watchdog() {
 }
 
 void DiskSupervisor::ask_for_reopening() {
+    // Reopening would destroy the last copy of files that were deleted.
+    if (std::ranges::any_of(in_use(), holds_deleted_files)) return;
     if (set_->must_reopen()) return options_->disks.reopen("to move its metadata to other disks");
     // The I/O error may have been transient, so the node restarts, but only after it has run for a
     // while, to avoid a restart loop.

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reason.h"
 #include "meta/schema/disks.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/rules.h"
+#include "runtime/real/deleted_files.h"
 
 namespace hamster::node {
 
@@ -78,6 +80,11 @@ admin::DiskControl::Sums NodeDisks::sums() const {
         if (!supervised->disk->store().is_full()) ++with_room;
         if (supervised->disk->watch().failure().empty()) sums.failure.clear();
         if (supervised->disk->watch().reason().empty()) sums.degraded.clear();
+    }
+    // Such a disk stays in use only while it may have the last copy of something.
+    for (const SupervisedDiskPtr& supervised : used) {
+        if (supervised->disk->watch().failure() == runtime::kFilesDeleted)
+            sums.failure = runtime::kFilesDeleted;
     }
     // An object with parity is acknowledged by two disks at least.
     const bool needs_two = cluster_->roster().nodes().size() == 1 && supervisor_->parity() > 0;

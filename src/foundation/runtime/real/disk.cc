@@ -18,8 +18,10 @@
 #include "base/assert.h"
 #include "base/reason.h"
 #include "runtime/disk_quota.h"
+#include "runtime/real/deleted_files.h"
 #include "runtime/real/file.h"
 #include "runtime/real/ignored_names.h"
+#include "runtime/real/open_files.h"
 #include "runtime/real/os.h"
 #include "runtime/real/space.h"
 
@@ -56,6 +58,7 @@ struct Root {
     const Fd fd;
     const bool copies_on_write = is_copy_on_write(fd);
     const std::shared_ptr<DiskTraffic> traffic = std::make_shared<DiskTraffic>();
+    OpenFiles writable;
 };
 
 Result<Fd> open_at(const Root& root, const std::string& name, int flags) {
@@ -66,11 +69,12 @@ Result<Fd> open_at(const Root& root, const std::string& name, int flags) {
 }
 
 Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode mode) const {
-    const bool writable = mode != Disk::Mode::kRead;
-    const int flags = (writable ? O_RDWR : O_RDONLY) | (mode == Disk::Mode::kCreate ? O_CREAT : 0);
+    const bool is_writable = mode != Disk::Mode::kRead;
+    const int flags =
+        (is_writable ? O_RDWR : O_RDONLY) | (mode == Disk::Mode::kCreate ? O_CREAT : 0);
     TRY_ASSIGN(Fd buffered, open_at(*this, name, flags));
     Fd direct;
-    if (writable) {
+    if (is_writable) {
         // Some file systems, such as overlays, refuse O_DIRECT with EINVAL. Any other error is
         // ignored too, because later calls will report it.
         auto opened = open_at(*this, name, O_RDWR | O_DIRECT);
@@ -149,7 +153,8 @@ Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, IoDispatcher runner,
                                               std::shared_ptr<Drive> drive, std::string path,
                                               Disk::Mode mode) {
     auto open = [root, path, mode, calls = runner.calls] {
-        auto file = root->open(path, mode);
+        const auto open_it = [&] { return root->open(path, mode); };
+        auto file = mode == Disk::Mode::kRead ? open_it() : root->writable.add(path, open_it);
         if (file && calls != nullptr) {
             keep_access_time((*file)->buffered);
             *file = calls->own(std::move(*file));
@@ -213,7 +218,7 @@ Result<void> write_tag(const Root& root, const std::string& name, const std::str
     return {};
 }
 
-class RealDisk final : public Disk, public DiskQuota {
+class RealDisk final : public Disk, public DiskQuota, public DeletedFiles {
   public:
     RealDisk(RootPtr root, IoDispatcher runner, std::weak_ptr<Drive> drive)
         : root_(std::move(root)), runner_(std::move(runner)), drive_(std::move(drive)) {}
@@ -222,11 +227,18 @@ class RealDisk final : public Disk, public DiskQuota {
         return open_file(root_, runner_, drive_.lock(), std::move(path), mode);
     }
     Task<Result<void>> remove(std::string path) override {
-        return runner_.run([root = root_, path] { return root->remove(path); }, kChangesSpace);
+        return runner_.run(
+            [root = root_, path] {
+                return root->writable.move(path, "", [&] { return root->remove(path); });
+            },
+            kChangesSpace);
     }
     Task<Result<void>> rename(std::string from, std::string to) override {
-        return runner_.run([root = root_, from, to] { return root->rename(from, to); },
-                           kChangesSpace);
+        return runner_.run(
+            [root = root_, from, to] {
+                return root->writable.move(from, to, [&] { return root->rename(from, to); });
+            },
+            kChangesSpace);
     }
     Task<Result<void>> make_dir(std::string path) override {
         return runner_.run([root = root_, path] { return root->make_dir(path); });
@@ -248,6 +260,15 @@ class RealDisk final : public Disk, public DiskQuota {
     Task<Result<void>> set_tag(std::string path, std::string tag) override {
         return runner_.run([root = root_, path, tag] { return write_tag(*root, path, tag); });
     }
+    Task<void> find_deleted_files(std::vector<std::string> folders) override {
+        auto find = [root = root_, all = std::move(folders)]() -> Result<void> {
+            for (const std::string& folder : all) root->writable.find_deleted(folder);
+            return {};
+        };
+        // It fails only on a drive that is cut off, which takes no writes either.
+        (void)co_await runner_.run(std::move(find));
+    }
+    [[nodiscard]] bool has_deleted_files() const override { return root_->writable.has_deleted(); }
     Result<void> lock(std::string path) override;
     Result<DiskSpace> space() override;
     DiskQuota* quota() override { return this; }

@@ -139,6 +139,11 @@ std::unexpected<Error> OpenFile::failed(int error, const char* operation) const 
     return failure;
 }
 
+Result<void> OpenFile::check_folder() const {
+    if (!is_in_failed_folder) return {};
+    return fail(Code::kIo, "write " + path + ": open files of its folder were deleted");
+}
+
 Result<std::size_t> OpenFile::read(std::uint64_t offset, MutableBytes out) const {
     const DiskTraffic::Operation counted(traffic.get(), out.size());
     std::size_t done = 0;
@@ -190,6 +195,7 @@ Result<void> OpenFile::write_direct(std::uint64_t offset, const std::vector<Byte
 }
 
 Result<void> OpenFile::write_durable(std::uint64_t offset, const std::vector<Bytes>& pieces) {
+    TRY(check_folder());
     const DiskTraffic::Operation counted(traffic.get(), size_of(pieces));
     traffic->record_durable_write();
     const auto alone = exclude();
@@ -209,6 +215,7 @@ Result<TimedWrite> OpenFile::write_timed(std::uint64_t offset, Bytes block) {
 }
 
 Result<void> OpenFile::sync() const {
+    TRY(check_folder());
     const DiskTraffic::Operation counted(traffic.get(), 0);
     std::unique_lock<std::shared_mutex> alone;
     if (copies_on_write || !use_direct) alone = exclude();

@@ -50,8 +50,11 @@ struct OpenFile {
     // Cleared for good if the file system accepted O_DIRECT at open, but then refuses a direct
     // write.
     std::atomic<bool> use_direct;
+    // Set by `OpenFiles`. Then write_durable() and sync() fail.
+    std::atomic<bool> is_in_failed_folder = false;
 
   private:
+    [[nodiscard]] Result<void> check_folder() const;
     std::shared_lock<std::shared_mutex> share() const;
     std::unique_lock<std::shared_mutex> exclude() const;
 
