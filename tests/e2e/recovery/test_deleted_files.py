@@ -26,7 +26,8 @@ def test_writes_are_refused_and_reads_go_on(tmp_path, folder):
             else:
                 path.unlink(missing_ok=True)
 
-        wait_for("a refusal", lambda: client.request("PUT", "/box/new", body=body)[0] >= 500)
+        wait_for("the warning in the log", lambda: WARNING in node.log())
+        assert client.request("PUT", "/box/new", body=body)[0] >= 500
         if folder:  # Otherwise the control socket is deleted too.
             wait_for("the alarm", lambda: WARNING in str(node.status()["alarms"]))
             run = repair(node)

@@ -245,8 +245,9 @@ void raise_for_node(const MemberStatus& member, Alarms* alarms) {
     // The other alarms of this node would advise a restart without the warning.
     if (member.refusal == runtime::kFilesDeleted) {
         alarms->raise(AlarmId::kDiskFailed, member.node,
-                      fmt::format("{} accepts no new data: {}. {}", member.node, member.refusal,
-                                  runtime::kCopyBeforeRestart));
+                      fmt::format("{} accepts no new data: {}. {}. The open files can still be "
+                                  "read, even if another alarm counts their objects as unreadable",
+                                  member.node, member.refusal, runtime::kCopyBeforeRestart));
         return;
     }
     checks.check_metadata();
