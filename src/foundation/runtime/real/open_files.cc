@@ -33,9 +33,13 @@ OpenFiles::Opened OpenFiles::add(const std::string& path, const std::function<Op
     Opened opened = open();
     const std::lock_guard lock(mutex_);
     entry->is_opening = false;
+    const bool has_failed = is_below_any(path, failed_folders_);
+    // The folder itself may be gone, which callers must see as a failure of the disk.
+    if (!opened && has_failed && opened.error().code == Code::kNotFound)
+        return fail(Code::kIo, opened.error().context);
     if (!opened) return opened;
     entry->file = *opened;
-    (*opened)->is_in_failed_folder = is_below_any(path, failed_folders_);
+    (*opened)->is_in_failed_folder = has_failed;
     return opened;
 }
 
