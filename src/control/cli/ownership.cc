@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
@@ -20,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/trust/trust.h"
 #include "meta/snapshots/checkpoint_file.h"
 #include "node/bucket_folders.h"
 #include "node/data_dir.h"
@@ -153,7 +155,8 @@ std::vector<std::string> groups_of_owner(const struct stat& directory) {
 // On file systems that give every file to one user it does no harm to be root.
 bool makes_files_of(uid_t owner, const std::string& data_dir) {
     const int file = ::open(data_dir.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
-    if (file < 0) return true;  // cannot be told: nothing speaks against it
+    // If it cannot be told, nothing speaks against it. But a node makes room on a full disk.
+    if (file < 0) return errno != ENOSPC && errno != EDQUOT;
     struct stat status{};
     const bool is_same = ::fstat(file, &status) == 0 && status.st_uid == owner;
     ::close(file);
@@ -197,29 +200,46 @@ Result<void> become_owner(const struct stat& owner) {
 using BackupFile = std::unique_ptr<std::FILE, decltype(&std::fclose)>;
 using OpenBackup = std::map<std::string, BackupFile>;  // by the name of the file
 
+Result<void> add_to_backup(OpenBackup* all, const std::filesystem::path& path, int flags) {
+    const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
+    BackupFile opened(fd < 0 ? nullptr : ::fdopen(fd, "r"), std::fclose);
+    struct stat status{};
+    if (!opened || ::fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) {
+        return fail(Code::kNotFound, fmt::format("there is no file {}", path.string()));
+    }
+    all->emplace(path.filename().string(), std::move(opened));
+    return {};
+}
+
 // Opens a backup of the metadata, and the copies of RocksDB table files that it names. The operator
 // has not named those, so root must not follow a link in their place.
 Result<OpenBackup> open_backup(const std::filesystem::path& file) {
     constexpr std::size_t kLongestTableList = 65 << 20;
     OpenBackup all;
-    const auto add = [&all](const std::filesystem::path& path, int flags) -> Result<void> {
-        const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | flags);
-        BackupFile opened(fd < 0 ? nullptr : ::fdopen(fd, "r"), std::fclose);
-        struct stat status{};
-        if (!opened || ::fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) {
-            return fail(Code::kNotFound, fmt::format("there is no file {}", path.string()));
-        }
-        all.emplace(path.filename().string(), std::move(opened));
-        return {};
-    };
-    TRY(add(file, 0));
+    TRY(add_to_backup(&all, file, 0));
     std::string start(kLongestTableList, '\0');
     const ssize_t got = ::pread(::fileno(all.begin()->second.get()), start.data(), start.size(), 0);
     if (got < 0) return fail(Code::kIo, fmt::format("{} cannot be read", file.string()));
     start.resize(static_cast<std::size_t>(got));
     runtime::real::raise_descriptor_limit();
     for (const std::string& name : meta::copies_named_in(start)) {
-        TRY(add(file.parent_path() / name, O_NOFOLLOW));
+        TRY(add_to_backup(&all, file.parent_path() / name, O_NOFOLLOW));
+    }
+    return all;
+}
+
+// The folder may hold other secrets of root, which the node's user must not get.
+Result<OpenBackup> open_key_files(const std::filesystem::path& folder) {
+    std::error_code ignored;
+    if (!std::filesystem::is_directory(folder, ignored)) {
+        return fail(Code::kNotFound, fmt::format("there is no folder {}", folder.string()));
+    }
+    OpenBackup all;
+    for (const std::string_view name :
+         {node::kFormatFile, cluster::kNodeKeyFile, cluster::kNodeCertificateFile, cluster::kCaFile,
+          cluster::kOtherCaFile, cluster::kSecretFile}) {
+        // The step that reads the copies says which files are missing.
+        [[maybe_unused]] const auto added = add_to_backup(&all, folder / name, O_NOFOLLOW);
     }
     return all;
 }
@@ -238,6 +258,29 @@ bool copy_backup(const OpenBackup& from, const std::filesystem::path& folder) {
         if (sent < 0) return false;
     }
     return true;
+}
+
+// If this makes copies, the path that it returns is that of their folder.
+Result<ReadableFile> copy_for_owner(const std::string& data_dir, const std::string& file,
+                                    Result<OpenBackup> (*open)(const std::filesystem::path&)) {
+    std::error_code error;
+    const std::string path = std::filesystem::absolute(file, error).string();
+    if (::geteuid() != 0 && is_refused(path, R_OK)) {
+        return fail(Code::kDenied,
+                    fmt::format("user {} may not read {}. Run the same command as root: it goes on "
+                                "as the owner of the data directory",
+                                user_name(::geteuid()), file));
+    }
+    const auto owner = owner_to_become(data_dir);
+    if (!owner) return ReadableFile{path, {}};
+    // The files are opened as root, since the owner may not be able to read them. They are copied
+    // as the owner, so that the node can open the copies.
+    TRY_ASSIGN(const OpenBackup from, open(file));
+    TRY(become_owner(*owner));
+    const std::string copy = std::filesystem::absolute(data_dir + "/backup.tmp", error).string();
+    if (copy_backup(from, copy)) return ReadableFile{copy, copy};
+    std::filesystem::remove_all(copy, error);
+    return fail(Code::kIo, fmt::format("{} cannot be copied to {}: is there space?", file, copy));
 }
 
 }  // namespace
@@ -278,27 +321,31 @@ Result<bool> switch_to_owner(const std::string& data_dir) {
     return true;
 }
 
+Result<void> switch_to_user(const std::string& user) {
+    if (::geteuid() != 0 || user.empty()) return {};
+    const auto read_id = [](const std::string& text, auto* id) {
+        return std::from_chars(text.data(), text.data() + text.size(), *id).ec == std::errc();
+    };
+    for (const auto& row : account_rows("/etc/passwd")) {
+        struct stat ids{};
+        if ((row[0] == user || row[2] == user) && read_id(row[2], &ids.st_uid) &&
+            read_id(row[3], &ids.st_gid))
+            return become_owner(ids);
+    }
+    return {};
+}
+
 Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::string& file) {
-    std::error_code error;
-    const std::string path = std::filesystem::absolute(file, error).string();
-    if (::geteuid() != 0 && is_refused(path, R_OK)) {
-        return fail(Code::kDenied,
-                    fmt::format("user {} may not read {}. Run the same command as root: it goes on "
-                                "as the owner of the data directory",
-                                user_name(::geteuid()), file));
+    TRY_ASSIGN(ReadableFile readable, copy_for_owner(data_dir, file, open_backup));
+    if (!readable.copies.empty()) {
+        readable.path += "/" + std::filesystem::path(file).filename().string();
     }
-    const auto owner = owner_to_become(data_dir);
-    if (!owner) return ReadableFile{path, {}};
-    // The files are opened as root, since the owner may not be able to read them. They are copied
-    // as the owner, so that the node can open the copies.
-    TRY_ASSIGN(const OpenBackup from, open_backup(file));
-    TRY(become_owner(*owner));
-    const std::string copy = std::filesystem::absolute(data_dir + "/backup.tmp", error).string();
-    if (copy_backup(from, copy)) {
-        return ReadableFile{(copy / std::filesystem::path(file).filename()).string(), copy};
-    }
-    std::filesystem::remove_all(copy, error);
-    return fail(Code::kIo, fmt::format("{} cannot be copied to {}: is there space?", file, copy));
+    return readable;
+}
+
+Result<ReadableFile> read_key_files_as_owner(const std::string& data_dir,
+                                             const std::string& folder) {
+    return copy_for_owner(data_dir, folder, open_key_files);
 }
 
 Result<void> check_access(const std::string& data_dir) {

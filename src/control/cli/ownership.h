@@ -29,6 +29,10 @@ std::optional<std::string> why_owner_cannot_read(const std::string& data_dir,
 // owner. Returns whether it did.
 Result<bool> switch_to_owner(const std::string& data_dir);
 
+// For root: the whole process switches permanently to this user, given by name or number. It does
+// nothing for an empty name, or for one that /etc/passwd lacks.
+Result<void> switch_to_user(const std::string& user);
+
 struct ReadableFile {
     std::string path;    // absolute
     std::string copies;  // a folder in the data directory, to be removed after use; or empty
@@ -36,6 +40,9 @@ struct ReadableFile {
 // For a file that only root may read, and a directory that root must not write: switches to the
 // directory's owner, and gives it a copy of the file. Call before other threads exist.
 Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::string& file);
+// The same for a folder with saved key files. Its other files are not copied.
+Result<ReadableFile> read_key_files_as_owner(const std::string& data_dir,
+                                             const std::string& folder);
 
 // Returns kDenied, with advice, if this user may not use the control socket of the directory.
 Result<void> check_access(const std::string& data_dir);

@@ -17,7 +17,11 @@ namespace {
 
 constexpr Example kDailyExamples[] = {
     {"status"},
-    {"status -check -quiet", "From cron: print nothing while all is well"},
+    {"repair"},
+    {"alert add phone https://ntfy.sh/YOUR_TOPIC"},
+    {"alert list"},
+    {"alert test"},
+    {"alert remove phone"},
     {"jobs"},
     {"top"},
     {"trace -slower-than 1s", "See slow requests as they end"},
@@ -30,6 +34,7 @@ constexpr Example kBucketsExamples[] = {
     {"bucket create records -object-lock", "Make one whose versions can be locked"},
     {"bucket list"},
     {"bucket show backups"},
+    {"bucket expect backups 26h"},
     {"bucket delete scratch"},
 };
 
@@ -83,8 +88,6 @@ constexpr Example kUndoExamples[] = {
     {"restore photos -stop", "Stop it"},
     {"erase photos -key cat.jpg"},
     {"backup-metadata metadata.backup"},
-    {"confirm-move"},
-    {"history"},
 };
 
 constexpr Example kBackupExamples[] = {
@@ -207,13 +210,16 @@ constexpr Example kSetupExamples[] = {
 };
 
 constexpr Example kTroubleExamples[] = {
-    {"status", "Begin here: each alarm says what to do"},
+    {"repair", "Begin here. It finds and takes the steps, and asks before any loss"},
+    {"repair -dry-run", "See its plan first"},
     {"report"},
     {"objects -lost"},
     {"scrub"},
     {"put-back ./cat.jpg -bucket photos -key cat.jpg -version-id null"},
     {"accept-loss -bucket photos -key cat.jpg -version-id null"},
     {"recover -from metadata.backup"},
+    {"history"},
+    {"confirm-move"},
     {"retention release records"},
     {"accept-disk"},
     {"accept-time"},
@@ -224,7 +230,7 @@ constexpr Example kToolsExamples[] = {
 };
 
 constexpr Subject kSubjects[] = {
-    {"daily", "See whether all is well", kDailyExamples},
+    {"daily", "See whether all is well; get alerts when it is not", kDailyExamples},
     {"bucket", "Create a bucket for an application; list and delete buckets", kBucketsExamples},
     {"users", "Give an application or a person a key; set quotas", kUsersExamples,
      "Give each application a user of its own. A new user may make buckets, and use\n"
@@ -251,7 +257,10 @@ constexpr Subject kSubjects[] = {
     {"import", "Migrate from MinIO or another S3 store", kImportExamples},
     {"encryption", "Encrypt objects; rotate encryption keys and certificates", kEncryptionExamples},
     {"setup", "Start and configure a node", kSetupExamples},
-    {"trouble", "Find and repair damage; recover from a loss", kTroubleExamples},
+    {"trouble", "Report a bug; take the single steps of `repair`", kTroubleExamples,
+     "Most commands below are the single steps of `hamster repair`, which prints each\n"
+     "as it runs it. You need them only in scripts and in special cases.\n",
+     false},
     {"tools", "Run a benchmark; print the version or the man page", kToolsExamples},
 };
 

@@ -64,6 +64,7 @@ std::span<const Verb> node_verbs();
 std::span<const Verb> objects_verbs();
 std::span<const Verb> plan_verbs();
 std::span<const Verb> recover_verbs();
+std::span<const Verb> repair_verbs();
 std::span<const Verb> publish_verbs();
 std::span<const Verb> bucket_verbs();
 std::span<const Verb> restore_verbs();
@@ -84,6 +85,7 @@ std::span<const Verb> top_verbs();
 std::span<const Verb> usage_verbs();
 std::span<const Verb> user_verbs();
 std::span<const Verb> webhook_verbs();
+std::span<const Verb> alert_verbs();
 std::span<const Verb> remote_verbs();
 std::span<const Verb> replication_verbs();
 

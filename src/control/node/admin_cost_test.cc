@@ -115,6 +115,7 @@ std::vector<Verb> with_replication_verbs(std::vector<Verb> verbs) {
 std::vector<Verb> basic_verbs() {
     return {
         {"/v1/status", ""},
+        {"/v1/repair", ""},
         {"/v1/metrics", "{}"},
         {"/v1/metrics/history", "{}"},
         {"/v1/users", ""},
@@ -138,6 +139,10 @@ std::vector<Verb> basic_verbs() {
         {"/v1/usage/buckets", "{}"},
         {"/v1/usage/owners", "{}"},
         {"/v1/quotas/clear", R"({"of":"user","name":"u1"})"},
+        {"/v1/alerts/add", R"({"name":"a","url":"http://a:1","skips_test":true})"},
+        {"/v1/alerts", ""},
+        {"/v1/alerts/test", R"({"name":"a"})"},
+        {"/v1/alerts/remove", R"({"name":"a"})"},
         {"/v1/webhooks/add", R"({"name":"w","url":"http://a:1"})"},
         {"/v1/webhooks/change", R"({"name":"w","dialect":"minio"})"},
         {"/v1/webhooks", ""},
@@ -176,6 +181,7 @@ std::vector<Verb> basic_verbs() {
         {"/v1/encryption", R"({"do":"existing"})"},
         {"/v1/retention", R"({"bucket":"bucket7"})"},
         {"/v1/buckets/create", R"({"bucket":"brief","owner":"u7"})"},
+        {"/v1/buckets/expect", R"({"bucket":"brief","every_seconds":93600})"},
         {"/v1/buckets", R"({"bucket":"brief"})"},
         {"/v1/buckets/delete", R"({"bucket":"brief"})"},
         {"/v1/publish", R"({"bucket":"bucket7","do":"on"})"},

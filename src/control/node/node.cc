@@ -5,6 +5,7 @@
 
 #include "admin/alarms/alarm_monitor.h"
 #include "admin/alarms/own_health.h"
+#include "admin/alerts/alerter.h"
 #include "admin/backend.h"
 #include "admin/control_socket.h"
 #include "admin/http_server.h"
@@ -212,6 +213,9 @@ class NodeImpl final : public Node {
                                   &admin::RootCredential::access_key_id) > 0;
     }};
     admin::Backend backend_;
+    admin::AlertChannels own_alert_channels_{options_.alerts};
+    admin::Alerter alerter_{&backend_, options_.alert_channels != nullptr ? options_.alert_channels
+                                                                          : &own_alert_channels_};
     StopCheck stop_check_{&backend_};
     RootSessions root_sessions_{&backend_};
     DeclarationApplier declarations_{&backend_, &options_};
@@ -482,6 +486,8 @@ Task<Result<void>> NodeImpl::open_cluster() {
         key_alarms_->compare({{backend_.facts.name, true, ring_->wrapper()->name()}});
     }
     recorder_->start(&upkeep_);
+    // The later stages may wait without a limit, and then somebody should hear of it.
+    alerter_.start(&status_chores_);
     co_return Result<void>{};
 }
 
@@ -495,6 +501,7 @@ void NodeImpl::fill_backend(std::string name) {
     facts.settings = options_.settings;
     facts.allows_weak_keys = options_.allows_weak_root;
     facts.is_for_development = options_.is_for_development;
+    facts.is_temporary = options_.is_temporary;
     facts.s3_address = options_.s3_address;
     facts.s3_url = s3_url_for_applications(options_);
     facts.region = options_.s3.region;
@@ -525,6 +532,7 @@ void NodeImpl::fill_backend(std::string name) {
     backend_.histories = &histories_;
     alarms_ = std::make_unique<admin::AlarmMonitor>(&backend_);
     backend_.alarms = alarms_.get();
+    backend_.alerter = &alerter_;
 }
 
 // The feed is the cluster's ordered record of changes. Webhooks and the audit export consume it.
@@ -762,6 +770,7 @@ Task<void> NodeImpl::close_cluster() {
     status_chores_.end();
     co_await cluster_chores_.stop();
     co_await status_chores_.stop();
+    co_await alerter_.stop();
     if (checks_) co_await checks_->stop();
     // This transfers leadership, so Raft must still run.
     if (cluster_) co_await cluster_->stop();

@@ -22,6 +22,7 @@
 #include "console/options.h"
 #include "crypto/key_wrapper.h"
 #include "crypto/random.h"
+#include "feed/alerts/destination.h"
 #include "feed/options.h"
 #include "iam/provider_keys.h"
 #include "limit/limiter.h"
@@ -35,6 +36,7 @@
 #include "shards/store.h"
 
 namespace hamster::admin {
+class AlertChannels;
 struct Backend;
 }  // namespace hamster::admin
 namespace hamster::reconcile {
@@ -92,6 +94,7 @@ struct Options {
     bool is_isolated = false;          // to test a clone: cluster/identity/copy_guard.h
     bool allows_weak_root = false;     // a well-known key pair, for tests
     bool is_for_development = false;   // raises an alarm
+    bool is_temporary = false;         // as in admin::NodeFacts
     crypto::KeyWrappers key_wrappers;  // of master keys that are protected outside of the cluster
     std::optional<admin::RootCredential> second_root;  // accepted as well
     // A "seeker" is a caller that is not a member and searches for a node (root_marks.h).
@@ -107,6 +110,9 @@ struct Options {
     objects::Options objects;
     reconcile::Options reconcile;
     feed::Options feed;
+    std::vector<feed::AlertDestination> alerts;  // of -alert and -heartbeat
+    // What outlives a reopening of the node. If it is null, the node makes its own from `alerts`.
+    admin::AlertChannels* alert_channels = nullptr;
     transfer::Options transfer;
     DiskOptions disks;
     shards::Options shards;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/alerts/channels.h"
 #include "admin/backend.h"
 #include "base/log.h"
 #include "base/reached.h"
@@ -27,6 +28,8 @@ constexpr runtime::Micros kOpenAgainAfter = std::chrono::seconds(1);
 // Consecutive starts that fail with an I/O error which cannot be attributed to a disk.
 constexpr int kMostFailedStarts = 3;
 constexpr int kMostTriesWithFolders = 10;
+// An alert waits up to 15 s before it is sent. The rest is for its delivery.
+constexpr runtime::Micros kAlertsBeforeExitFor = std::chrono::seconds(30);
 
 class ServiceImpl final : public Service {
   public:
@@ -37,6 +40,7 @@ class ServiceImpl final : public Service {
           bootstrap_(std::move(bootstrap)),
           on_ready_(std::move(on_ready)) {
         options_.disks.drives = process_.drives;
+        options_.alert_channels = &alerts_;
         options_.disks.reopen = [this](const std::string& why) {
             if (end_->is_requested()) return;
             LOG_WARN("node", "the node starts again, {}", why);
@@ -79,6 +83,7 @@ class ServiceImpl final : public Service {
     Task<Result<void>> serve_once();
     Task<Result<void>> open_node();
     Task<void> wait_for_disks();
+    Task<void> alert_before_exit(std::string why);
     Task<bool> make_room(base::DiskId disk);
     void cut_off_store_drive(const Error& error);
     void rebuild_index();
@@ -101,6 +106,7 @@ class ServiceImpl final : public Service {
 
     const Process process_;
     Options options_;
+    admin::AlertChannels alerts_{options_.alerts};
     BlockedMember blocked_{&process_, &options_};
     const BootstrapOptions bootstrap_;
     const std::function<void()> on_ready_;
@@ -127,14 +133,19 @@ Task<Result<void>> ServiceImpl::run() {
             if (has_more) continue;
         }
         const bool has_waited = co_await blocked_.wait(error);
-        if (!has_waited) co_return std::unexpected(error);
+        if (!has_waited) {
+            co_await alert_before_exit(error.context);
+            co_return std::unexpected(error);
+        }
         if (is_stop_asked_) co_return Result<void>{};
     }
 }
 
 Task<Result<void>> ServiceImpl::run_on_disks() {
     Result<void> done = co_await open_disks();
-    if (done && !blocked_.has_seen_member()) done = co_await make_node();
+    if (done && bootstrap_.makes_node(options_) && !blocked_.has_seen_member()) {
+        done = co_await make_node();
+    }
     if (!done && !has_ended(done.error())) co_return done;
     int failures = 0;
     for (bool is_again = false; !is_stop_asked_; is_again = true) {
@@ -283,7 +294,8 @@ Task<Result<void>> ServiceImpl::open_node() {
     co_return Result<void>{};
 }
 
-// Waits until enough disks work, or the node is asked to stop. Meanwhile it reports the reason.
+// Waits until enough disks work, or the node is asked to stop. Meanwhile it reports the reason,
+// also by an alert.
 Task<void> ServiceImpl::wait_for_disks() {
     Result<void> opened = co_await set_->reopen();
     if (opened) co_return;
@@ -297,14 +309,35 @@ Task<void> ServiceImpl::wait_for_disks() {
     }
     ControlSockets sockets(control, &options_, &waiting);
     sockets.open();
+    runtime::Gate sending;
     while (!opened) {
+        alerts_.tell_while_closed(control, &sending, opened.error().context);
         const auto paused =
             co_await waiting.pause(opened.error().context, kOpenAgainAfter, opened.error().reason);
         if (!paused) break;
         opened = co_await set_->reopen();
     }
+    alerts_.abort();
+    co_await sending.close();
     co_await sockets.stop();
     co_await server.stop();
+}
+
+// A node that has closed by itself and cannot open again tells its destinations now, because the
+// next process will not get as far as reading them.
+Task<void> ServiceImpl::alert_before_exit(std::string why) {
+    if (!has_opened_ || options_.is_temporary || alerts_.all().empty()) co_return;
+    keep_ports(false);
+    LOG_ERROR("node", "the node cannot start again, and sends an alert before it exits: {}", why);
+    runtime::World* const control = process_.control;
+    const runtime::Time until = control->clock.now() + kAlertsBeforeExitFor;
+    runtime::Gate sending;
+    while (!end_->is_requested() && control->clock.now() < until) {
+        alerts_.tell_while_closed(control, &sending, why);
+        (void)co_await end_->sleep(&control->clock, kOpenAgainAfter);
+    }
+    alerts_.abort();
+    co_await sending.close();
 }
 
 // Takes the metadata store's drive (the open handle of its disk) out of use after an I/O error, so

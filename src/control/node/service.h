@@ -22,9 +22,11 @@ struct BootstrapOptions {
     bool may_init = false;
     // Called before the node is opened. If it returns false, run() ends instead. May be null.
     std::function<bool(const Identity&)> may_serve = {};
+    // If false, empty disks are an error, whatever the token, `may_init` and the peers say.
+    bool may_make_node = true;
 
     [[nodiscard]] bool makes_node(const Options& options) const {
-        return may_init || !token.empty() || !options.peers.addresses.empty();
+        return may_make_node && (may_init || !token.empty() || !options.peers.addresses.empty());
     }
 };
 
@@ -42,8 +44,8 @@ struct Process {
 
 class Service {
   public:
-    // Of `options` it sets `stop`, `on_superseded` and `on_damaged_index` itself. `on_ready`, which
-    // may be null, is called each time that node() has begun to serve.
+    // Of `options` it sets `stop`, `on_superseded`, `on_damaged_index` and `alert_channels` itself.
+    // `on_ready`, which may be null, is called each time that node() has begun to serve.
     static std::unique_ptr<Service> make(Process process, Options options,
                                          BootstrapOptions bootstrap,
                                          std::function<void()> on_ready = {});

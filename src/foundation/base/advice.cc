@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/ascii_case.h"
@@ -73,21 +74,22 @@ std::string_view words_for(Remedy remedy) {
         case Remedy::kReplaceMissingDisk:
             return "mount a new one, and run `hamster disk replace DISK PATH`, which asks first";
         case Remedy::kReplaceNode:
-            return "replace the node: join with an empty directory, a new token and -replaces "
-                   "OLDNAME. Keep its disks until `hamster status` says that all is "
-                   "well";
+            return "replace the node: run `hamster join -node NEWNAME -replaces OLDNAME -token "
+                   "TOKEN` with an empty directory, a name that no member has, and a new token. "
+                   "Keep its disks until `hamster status` says that all is well";
         case Remedy::kListLostObjects:
-            return "list the objects with `hamster objects -lost`, and put them back from a copy, "
-                   "or accept the loss";
+            return "list the objects with `hamster objects -lost`, and put them back from a copy";
         case Remedy::kRestoreFile:
-            return "restore this file from the newest backup of this data directory";
+            return "find the saved key files of this node, from which `hamster repair` restores "
+                   "this "
+                   "file";
         case Remedy::kRenameEpochFile:
-            return "rename this file";
+            return "let `hamster repair` write this file anew, which keeps all shards";
         case Remedy::kAcceptLostDisks:
             return "stop the node, and run `hamster recover -lost-disks` with the same -data-dir "
                    "and -disks";
         case Remedy::kAcceptLostSegments:
-            return "start once with -accept-lost-segments";
+            return "let `hamster repair` start the node once with -accept-lost-segments";
         case Remedy::kRecover:
             return "stop the node, and recover it: `hamster recover` says what is left, and asks "
                    "first";
@@ -119,6 +121,15 @@ std::string_view words_for(Remedy remedy) {
                    "what to do";
         case Remedy::kPromoteSite:
             return "run `hamster site promote` here";
+        case Remedy::kRestoreLostObjects:
+            return "repair the lost objects from a backup, if there is one: run `hamster backup "
+                   "restore` with -lost";
+        case Remedy::kRemoveLostDisk:
+            return "give up the disks that are down with `hamster disk remove DISK -lost`";
+        case Remedy::kRemoveLostNode:
+            return "give up a node with `hamster remove NODE -lost`";
+        case Remedy::kAcceptLostObjects:
+            return "run `hamster accept-loss -all`";
     }
     std::unreachable();
 }
@@ -141,15 +152,21 @@ std::string_view words_for(Loss loss) {
 
 }  // namespace
 
+std::string AdviceStep::text() const {
+    if (!remedy) return std::string(remark);
+    const std::string sentence =
+        fmt::format("{}{}{}.", words_for(when), words_for(*remedy), words_for(loss));
+    return upper_case(sentence.substr(0, 1)) + sentence.substr(1);
+}
+
 std::string Advice::text() const {
     std::string out;
+    const auto has_remedy = [](const AdviceStep& step) { return step.remedy.has_value(); };
+    if (std::ranges::any_of(steps(), has_remedy))
+        out = "Run `hamster repair`, which leads through these steps.";
     for (const AdviceStep& step : steps()) {
         if (!out.empty()) out += ' ';
-        out += step.remark;
-        if (!step.remedy) continue;
-        const std::string sentence = fmt::format("{}{}{}.", words_for(step.when),
-                                                 words_for(*step.remedy), words_for(step.loss));
-        out += upper_case(sentence.substr(0, 1)) + sentence.substr(1);
+        out += step.text();
     }
     return out;
 }
@@ -184,7 +201,7 @@ Advice advice_for(Reason reason) {
             return {kCheckDisk, {kItStaysInCluster, kRejoin}, {kItStaysAlone, kRenameEpochFile}};
         case Reason::kIdentityDamaged:
             return {kRestoreFile,
-                    "Only cluster.secret can also be copied from another member.",
+                    "Only for cluster.secret, those of another member will do too.",
                     {kItStaysInCluster, kReplaceNode}};
         case Reason::kSegmentsMissing:
             return {kCheckDisk,

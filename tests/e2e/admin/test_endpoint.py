@@ -24,6 +24,8 @@ SCRIPT = {
     "apply store.yaml -dry-run": 0,
     "bucket create photos -versioning": 0,
     "bucket show absent": 1,
+    "bucket expect photos 26h": 0,
+    "bucket expect photos": 0,
     "bucket delete photos": 0,
     "bucket list": 0,
     "user create ada": 0,
@@ -61,6 +63,10 @@ SCRIPT = {
     "quota clear bucket records": 0,
     "quota clear user ada": 0,
     "user delete ada": 0,
+    "alert add mail /bin/true": 1,  # only a node's own settings can name a program
+    "alert list": 0,
+    "alert test": 1,
+    "alert remove absent": 1,
     "webhook add thumbs http://127.0.0.1:1/events -json": 0,
     "webhook set thumbs -dialect minio -sign -json": 0,
     "webhook set thumbs -dialect AWS -json": 0,
@@ -166,6 +172,7 @@ ON_THE_NODE = [
     *["accept-time", "reset-dates", "put-back", "accept-loss", "config check", "health", "history"],
     *[f"backup {verb}" for verb in ("add", "set", "remove", "prepare", "verify", "stop", "forget")],
     "erase",
+    "repair",
 ]
 WITHOUT_A_NODE = ["server", "plan", "bench", "completion", "manual", "version", "openapi", "help"]
 WITHOUT_A_NODE += ["audit verify", "schema"]
@@ -243,6 +250,8 @@ def transcript(home, flags_for):
             # How much progress is shown depends on the moment. Ids, secrets and times differ.
             told = run.stdout + (run.stderr if code != 0 else "")
             told = told.replace(node.endpoint, "ENDPOINT")
+            if line == "bucket list":
+                told = re.sub(r" +\d+ (s|min) ago", " AGE", told)
             seen[line] = re.sub(r"[\w+/=.-]{20,}|\d{4}-\d\d-\d\d(T[\d:.]+Z)?", "*", told)
         return seen
 

@@ -28,12 +28,18 @@ struct Shape {
 };
 constexpr std::array<std::string_view, 3> kTopologies = {"machine", "cluster", "sites"};
 
+// Every fourth cluster loses a machine, and its operator has no other one.
+bool lacks_spare_machines(std::uint64_t seed) { return seed % (4 * kTopologies.size()) == 4; }
+
 // One shape for each site. The topologies take turns.
 std::vector<Shape> draw_shapes(std::uint64_t seed) {
     constexpr std::array<Shape, 8> kMachines{
         {{1, 1, 0}, {1, 2, 1}, {1, 2, 1}, {1, 3, 1}, {1, 3, 1}, {1, 4, 1}, {1, 5, 2}, {1, 6, 2}}};
     constexpr std::array<Shape, 4> kClusters{{{3, 1, 1}, {3, 2, 2}, {3, 2, 2}, {5, 1, 2}}};
+    // The last of two nodes needs a recovery, after which the other one is given up, not drained.
+    constexpr std::array<Shape, 4> kWithoutSpares{{{2, 1, 1}, {2, 1, 1}, {3, 1, 1}, {3, 2, 2}}};
     runtime::Prng random = runtime::Prng::split(seed, "shapes");
+    if (lacks_spare_machines(seed)) return {kWithoutSpares[random.below(kWithoutSpares.size())]};
     const Shape machine = kMachines[random.below(kMachines.size())];
     if (seed % kTopologies.size() == 0) return {machine};
     if (seed % kTopologies.size() == 1) return {kClusters[random.below(kClusters.size())]};
@@ -64,6 +70,7 @@ class OperatorRun {
                 "a site of {} machines with {} disks{}{}", shape.machines, shape.disks,
                 rack_.plan.has_fast_dir ? " and a fast directory" : "", rack_.plan.threads.text()));
             Site& site = sites_.emplace_back(Site{.rack = &rack_, .parity = shape.parity});
+            site.has_spare_machines = !lacks_spare_machines(seed.number);
             while (site.hosts.size() < shape.machines)
                 site.hosts.push_back(&rack_.add_host(shape.disks));
             operators_.emplace_back(&site, &sites_.front());
@@ -74,7 +81,8 @@ class OperatorRun {
 
     RunResult run() {
         for (const auto phase : {&OperatorRun::set_up, &OperatorRun::damage, &OperatorRun::strike,
-                                 &OperatorRun::recover, &OperatorRun::bring_disks_back}) {
+                                 &OperatorRun::run_without_answers, &OperatorRun::recover,
+                                 &OperatorRun::bring_disks_back}) {
             rack_.random = rack_.phases.next("phase");
             if (!rack_.report.failed()) (this->*phase)();
         }
@@ -85,6 +93,7 @@ class OperatorRun {
     void set_up();
     void damage();
     void strike();
+    void run_without_answers();
     void recover();
     void bring_disks_back();
 
@@ -223,7 +232,7 @@ void OperatorRun::strike() {
                                ? Fault::kDiskDies
                                : static_cast<Fault>(rack_.random.below(kFaultNames.size()));
         writes_.look_up_blobs(first());
-        inject(any_site(), fault);
+        inject(any_site(), i == 0 && !first().has_spare_machines ? Fault::kMachineLost : fault);
         if (rack_.chance(35)) continue;
         rack_.pass(std::chrono::seconds(pick(rack_.random, 1, 8)));
         (void)writes_.write(first(), 2);
@@ -236,15 +245,23 @@ void OperatorRun::strike() {
     writes_.read_what_disks_hold(first());
 }
 
+// A script or a cautious person may be there first. No loss is announced to them.
+void OperatorRun::run_without_answers() {
+    for (const repair::Mode mode : {repair::Mode::kDryRun, repair::Mode::kUnattended}) {
+        if (!rack_.chance(20)) continue;
+        (rack_.chance(65) ? operators_.front() : operators_.back()).run_on_any_host(mode);
+    }
+}
+
 void OperatorRun::judge_service(const Site& site, const Operator& its_operator) {
     const std::string left = fmt::format("{}", fmt::join(its_operator.unresolved(), "\n  "));
     const bool is_covered = std::ranges::all_of(sites_, &Site::is_within_tolerance);
     if (is_covered && !left.empty())
-        rack_.report.violation("I28", "the advice does not end the trouble: " + left);
+        rack_.report.violation("I28", "`hamster repair` does not end the trouble: " + left);
     for (const Host* host : site.hosts) {
         if (site.is_lost(*host)) continue;
         if (host->node() == nullptr)
-            rack_.report.violation("I28", "the advice does not bring a node back: " + left);
+            rack_.report.violation("I28", "`hamster repair` does not bring a node back: " + left);
         const bool had_good_disk = std::ranges::any_of(host->bays, [&site](const Bay& bay) {
             return bay.wish == Wish::kStay && site.images.contains(bay.host->name() + bay.path) &&
                    !site.disturbed.contains(&bay) && !site.broken.contains(&bay);
@@ -253,7 +270,7 @@ void OperatorRun::judge_service(const Site& site, const Operator& its_operator) 
             rack_.report.violation(
                 "I28", "the member " + host->name() + " has exited: " + host->last_error);
         if (site.serving() == nullptr)
-            rack_.report.violation("I28", "the advice does not bring a leader back: " + left);
+            rack_.report.violation("I28", "`hamster repair` does not bring a leader back: " + left);
     }
 }
 
@@ -270,7 +287,7 @@ void OperatorRun::judge_second_site() {
     const auto copies = [&] { return writes_.judge_copies(first(), second); };
     if (!rack_.until_nothing_lacks(copies, std::chrono::seconds(10)).empty()) {
         rack_.report.reached("advice.after-the-last-writes");
-        operators_.back().follow_advice();
+        operators_.back().repair_site();
     }
     // Without redundancy a copy may be gone, but then a report must say so.
     const bool is_covered = std::ranges::all_of(sites_, &Site::is_within_tolerance);
@@ -284,7 +301,7 @@ void OperatorRun::judge_second_site() {
 void OperatorRun::recover() {
     // The trouble of one site raises alarms at the other, so each operator looks again.
     for (std::size_t round = 0; round < sites_.size(); ++round) {
-        for (Operator& one : operators_) one.follow_advice();
+        for (Operator& one : operators_) one.repair_site();
     }
     judge_service(sites_.front(), operators_.front());
     judge_service(sites_.back(), operators_.back());
@@ -327,14 +344,27 @@ RunResult run_operator_seed(Seed seed, bool verbose) {
 
 const std::set<std::string, std::less<>>& expected_operator_points() {
     static const std::set<std::string, std::less<>> points = [] {
-        std::set<std::string, std::less<>> all = {
-            "clock.ahead",          "clock.behind",
-            "damage.metadata",      "damage.scrubbed",
-            "damage.shard",         "disk.returns",
-            "end.beyond-tolerance", "end.promoted",
-            "end.sites-equal",      "end.within-tolerance",
-            "loss.announced",       "loss.listed",
-            "node.member-waits",    "node.rejoins-without-disks"};
+        std::set<std::string, std::less<>> all = {"clock.ahead",
+                                                  "clock.behind",
+                                                  "damage.metadata",
+                                                  "damage.scrubbed",
+                                                  "damage.shard",
+                                                  "disk.returns",
+                                                  "end.beyond-tolerance",
+                                                  "end.promoted",
+                                                  "end.sites-equal",
+                                                  "end.within-tolerance",
+                                                  "loss.announced",
+                                                  "loss.listed",
+                                                  "node.member-waits",
+                                                  "node.rejoins-without-disks",
+                                                  "repair.dry-run",
+                                                  "repair.loss-accepted",
+                                                  "repair.person-helps",
+                                                  "repair.unattended",
+                                                  "no-spare.node-drained",
+                                                  "no-spare.node-given-up",
+                                                  "repair.well"};
         for (const std::string_view name : racks::kFaultNames)
             all.insert(fmt::format("fault.{}", name));
         for (const std::string_view name : racks::kTopologies)

@@ -17,6 +17,16 @@ constexpr const char* kOtherWaysToSpace =
     "You can also add a disk or a node, or delete objects. At a second site, delete them at the "
     "first, and let that in with `hamster site allow`.";
 
+constexpr base::Advice kAdviceOnLostObjects = {
+    "Erase no disk.",
+    Remedy::kStartNodes,
+    Remedy::kReconnectDisks,
+    {When::kItStays, Remedy::kRestoreLostObjects},
+    {When::kItStays, Remedy::kListLostObjects},
+    {When::kDisksLost, Remedy::kRemoveLostDisk, Loss::kMissingShards},
+    {When::kNodeLost, Remedy::kRemoveLostNode, Loss::kMissingShards},
+    {When::kItStays, Remedy::kAcceptLostObjects, Loss::kMissingShards}};
+
 // docs/reference/alarms.md lists them all, and says when each is raised. docs/reference/glossary.md
 // explains the terms of their texts. In an advice, a `Remedy` is a standard step, `When` is its
 // condition, and `Loss` is what the step gives up.
@@ -26,13 +36,13 @@ constexpr AlarmKind kAlarmKinds[] = {
      kCritical,
      "Each side accepts writes that the other never receives.",
      {"Stop all clients, and choose the side to keep.", {When::kSideGivenUp, Remedy::kRejoin}},
-     "docs/guides/recover-cluster.md#two-clusters"},
+     "docs/guides/recovery.md#two-clusters"},
     {AlarmId::kOtherCluster, "other_cluster", kCritical,
      "Two clusters use the same addresses, for example after nodes started without their disks. "
      "Clients may write to the wrong one.",
      "Erase no disk, and replace no node. Stop the clients. Check on each machine that the right "
      "disk is mounted, and compare `cluster` and `holds` in `hamster status`.",
-     "docs/guides/recover-cluster.md#another-cluster-at-the-same-addresses"},
+     "docs/reference/repair.md#another-cluster-at-the-same-addresses"},
     {AlarmId::kHistoriesDiffer,
      "histories_differ",
      kCritical,
@@ -41,13 +51,13 @@ constexpr AlarmKind kAlarmKinds[] = {
      {"Stop all clients, and erase no data directory. Follow the manual to choose the side to "
       "keep.",
       {When::kSideGivenUp, Remedy::kRejoin}},
-     "docs/guides/snapshots.md#two-histories"},
+     "docs/guides/recovery.md#two-clusters"},
     {AlarmId::kNodeRunsTwice, "node_runs_twice", kCritical,
      "One process uses a copy of the data directory. Each process lacks the writes that the other "
      "has acknowledged.",
      "Stop the copy at once, and never start it again. Then replace the node. Keep both data "
      "directories until `hamster objects -lost` lists nothing.",
-     "docs/guides/recover-node.md#a-node-runs-twice"},
+     "docs/reference/repair.md#a-node-runs-twice"},
     {AlarmId::kStoreIsCopy,
      "store_is_copy",
      kCritical,
@@ -69,26 +79,14 @@ constexpr AlarmKind kAlarmKinds[] = {
      kCritical,
      "This node can neither read nor write. No data is lost.",
      {Remedy::kStartNodes, {When::kVotersLost, Remedy::kRecover, Loss::kLaterChanges}},
-     "docs/guides/recover-cluster.md#most-voters-are-down"},
-    {AlarmId::kShardsBeyondRepair,
-     "shards_beyond_repair",
-     kCritical,
-     "Some objects are damaged and cannot be read.",
-     {"Erase no disk.",
-      Remedy::kStartNodes,
-      Remedy::kReconnectDisks,
-      {When::kItStays, Remedy::kListLostObjects}},
-     "docs/guides/lost-objects.md#shards-are-beyond-repair"},
-    {AlarmId::kObjectsUnreadable,
-     "objects_unreadable",
-     kCritical,
+     "docs/guides/recovery.md#run-it"},
+    {AlarmId::kShardsBeyondRepair, "shards_beyond_repair", kCritical,
+     "Some objects are damaged and cannot be read.", kAdviceOnLostObjects,
+     "docs/guides/recovery.md#lost-objects"},
+    {AlarmId::kObjectsUnreadable, "objects_unreadable", kCritical,
      "Reading these objects fails. They are not lost as long as the disks that are down are "
      "intact.",
-     {"Erase no disk.",
-      Remedy::kStartNodes,
-      Remedy::kReconnectDisks,
-      {When::kItStays, Remedy::kListLostObjects}},
-     "docs/guides/recovery.md#what-do-you-see"},
+     kAdviceOnLostObjects, "docs/guides/recovery.md#run-it"},
     {AlarmId::kMetadataDamaged,
      "metadata_damaged",
      kCritical,
@@ -97,18 +95,18 @@ constexpr AlarmKind kAlarmKinds[] = {
       "A member of a cluster fetches the metadata again by itself.",
       {When::kItStays, Remedy::kRestartNode},
       {When::kItStaysAlone, Remedy::kRestoreDataDirectory, Loss::kLaterChanges}},
-     "docs/guides/recover-node.md#a-node-does-not-start"},
+     "docs/guides/recovery.md#run-it"},
     {AlarmId::kMetadataFailed,
      "metadata_failed",
      kCritical,
      "The node accepts no writes until it is restarted. Every acknowledged write is safe.",
      {Remedy::kCheckDisk, Remedy::kRestartNode},
-     "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
+     "docs/reference/repair.md#a-node-has-stopped-taking-writes"},
     {AlarmId::kMetadataDiffers, "metadata_differs", kCritical,
      "The nodes can give different answers to the same request.",
      "Send a bug report with the logs. Replace the node that you trust less, but keep its data "
      "directory.",
-     "docs/guides/recover-node.md#other-things-that-status-says"},
+     "docs/reference/repair.md#other-things-that-status-says"},
     {AlarmId::kMasterKeyLocked, "master_key_locked", kCritical,
      "This node answers 503 for the objects and the users that need this key. Nothing is damaged.",
      "Restart the node with the key that this alarm names, or restore its access to the key "
@@ -119,7 +117,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      kCritical,
      "When too few nodes have space, writes fail with 507. Reads and deletes work.",
      {Remedy::kFreeSpace, kOtherWaysToSpace},
-     "docs/guides/recover-node.md#the-disk-is-full"},
+     "docs/guides/recovery.md#the-disk-is-full"},
     {AlarmId::kDiskFailed,
      "disk_failed",
      kCritical,
@@ -127,11 +125,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      {Remedy::kCheckDisk,
       {When::kItStays, Remedy::kRestartNode},
       {When::kItStaysInCluster, Remedy::kReplaceNode}},
-     "docs/guides/recover-node.md#data-on-a-disk-is-damaged",
+     "docs/reference/repair.md#data-on-a-disk-is-damaged",
      "OLDNAME"},
     {AlarmId::kUploadsFail, "uploads_fail", kCritical,
      "An upload must reach two disks, so all uploads fail with 503.",
-     "Bring back or replace a disk that is down, as its own alarm says.",
+     "Bring back or replace a disk or a node that is down, as its own alarm says.",
      "docs/guides/change-disks.md#replace-a-disk"},
     {AlarmId::kNotReady, "not_ready", kCritical,
      "Clients of this node are not served. No data is lost.",
@@ -169,7 +167,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      kWarning,
      "Until it is back, objects survive fewer failures. No data is moved meanwhile.",
      {Remedy::kStartNodes, {When::kNodeLost, Remedy::kReplaceNode}},
-     "docs/guides/recover-node.md#one-node-is-down-or-lost",
+     "docs/guides/recovery.md#what-only-a-person-can-do",
      "OLDNAME"},
     {AlarmId::kDiskDown,
      "disk_down",
@@ -198,32 +196,37 @@ constexpr AlarmKind kAlarmKinds[] = {
      "The node has lost changes that it had acknowledged, for example by a VM snapshot. It does "
      "not count as a voter until it has caught up.",
      {Remedy::kStartNodes, "Stop no other node. This one catches up by itself."},
-     "docs/guides/snapshots.md#one-node"},
+     "docs/reference/repair.md#nodes-from-snapshots"},
     {AlarmId::kObjectsAtRisk,
      "objects_at_risk",
      kWarning,
      "If one more node or disk fails, these objects cannot be read.",
      {"Stop no other node, and erase no disk.", Remedy::kStartNodes, Remedy::kReconnectDisks,
-      "Replace those that are lost; missing shards are rebuilt automatically. `hamster objects "
+      "Replace nodes and disks that are lost; missing shards are rebuilt automatically. `hamster "
+      "objects "
       "-at-risk` lists the objects."},
-     "docs/guides/recover-node.md#one-node-is-down-or-lost"},
+     "docs/guides/recovery.md#what-only-a-person-can-do"},
     {AlarmId::kMirrorsLacking, "mirrors_lacking", kWarning,
      "The metadata of this node survives the loss of fewer disks than planned.",
      "Replace its disks that are down, free space, or add a disk. In a single-node cluster, run "
      "`hamster backup-metadata FILE` now.",
      "docs/guides/disks.md#what-a-machine-survives"},
-    {AlarmId::kDiskDying, "disk_dying", kWarning,
+    {AlarmId::kDiskDying,
+     "disk_dying",
+     kWarning,
      "Nothing is lost yet. Reads and new shards avoid this disk where they can.",
-     "Check the disk with dmesg and smartctl, and replace it while it still works, with `hamster "
-     "disk replace DISK PATH`. Only if it has no errors and is meant to be this slow, run `hamster "
-     "accept-disk DISK`.",
-     "docs/guides/recover-node.md#a-disk-is-slow-or-dying", "DISK"},
+     {Remedy::kCheckDisk,
+      "Only if it has no errors and is meant to be this slow, run `hamster accept-disk DISK`. "
+      "Otherwise replace it while it still works.",
+      {When::kDiskBroken, Remedy::kReplaceDisk}},
+     "docs/reference/repair.md#a-disk-is-slow-or-dying",
+     "DISK"},
     {AlarmId::kWriteFailed,
      "write_failed",
      kWarning,
      "The failed write did not count as stored on this disk. The disk may be dying.",
      {Remedy::kCheckDisk, "The alarm ends 24 hours after the last failed write."},
-     "docs/guides/recover-node.md#a-node-has-stopped-taking-writes"},
+     "docs/reference/repair.md#a-node-has-stopped-taking-writes"},
     {AlarmId::kDataDamaged,
      "data_damaged",
      kWarning,
@@ -231,7 +234,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "damaged objects are lost.",
      {Remedy::kCheckDisk, Remedy::kScrub,
       "The alarm ends 24 hours after the last damage is found."},
-     "docs/guides/recover-node.md#data-on-a-disk-is-damaged"},
+     "docs/reference/repair.md#data-on-a-disk-is-damaged"},
     {AlarmId::kWrongParity, "wrong_parity", kWarning,
      "Some machine has miscalculated. The object is repaired, or the log says why not.",
      "Read the log of this node, and test the memory of the machines.",
@@ -248,7 +251,7 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kLayoutStuck, "layout_stuck", kWarning,
      "Shards of lost nodes cannot be rebuilt, so objects survive fewer failures.",
      "Add disks or nodes, or run `hamster optimize` to rewrite the objects with fewer shards.",
-     "docs/guides/recover-cluster.md#too-many-nodes-are-lost-for-the-profile"},
+     "docs/reference/repair.md#too-many-nodes-are-lost-for-the-profile"},
     {AlarmId::kMetadataContradiction, "metadata_contradiction", kWarning,
      "The refused change had no effect. Everything else works.",
      "Please report it with the log of this node. If it is the only one of several nodes with this "
@@ -298,13 +301,13 @@ constexpr AlarmKind kAlarmKinds[] = {
      kWarning,
      "When it is full, the node accepts no new data.",
      {Remedy::kFreeSpace, kOtherWaysToSpace},
-     "docs/guides/recover-node.md#the-disk-is-full"},
+     "docs/guides/recovery.md#the-disk-is-full"},
     {AlarmId::kDiskFullSoon,
      "disk_full_soon",
      kWarning,
      "When it is full, the node accepts no new data.",
      {Remedy::kFreeSpace, kOtherWaysToSpace},
-     "docs/guides/recover-node.md#the-disk-is-full"},
+     "docs/guides/recovery.md#the-disk-is-full"},
     {AlarmId::kDisksShareDevice, "disks_share_device", kWarning,
      "The two disks fail together, so objects survive fewer failures than the profile suggests.",
      "Move the disk to a drive of its own with `hamster disk replace DISK PATH`. If you want it "
@@ -320,7 +323,8 @@ constexpr AlarmKind kAlarmKinds[] = {
      "docs/guides/change-disks.md#a-fast-directory"},
     {AlarmId::kPathUnused, "path_unused", kWarning,
      "The node's settings list this path, but the node stores nothing there.",
-     "If it is a new disk, run `hamster disk add PATH`. Otherwise remove it from the settings and "
+     "If the node is to use it as one more disk, run `hamster disk add PATH`. Otherwise remove it "
+     "from the settings and "
      "restart the node, unless a second_history alarm mentions this path.",
      "docs/guides/change-disks.md#add-a-disk"},
     {AlarmId::kClockDiffers,
@@ -375,6 +379,10 @@ constexpr AlarmKind kAlarmKinds[] = {
      "For a webhook: repair the receiver, and run `hamster webhook test NAME`. For the audit "
      "export: see `hamster audit export`.",
      "docs/reference/alarms.md#target_failing", "NAME"},
+    {AlarmId::kAlertFailing, "alert_failing", kWarning,
+     "These destinations do not hear of alarms. No data is lost.",
+     "Repair the receiver, and run `hamster alert test`.",
+     "docs/reference/alarms.md#alert_failing"},
     {AlarmId::kSiteHandsOver, "site_hands_over", kWarning,
      "Until the switch is finished, neither site accepts writes. Reads work.",
      "Finish it with `hamster site promote` at the second site, or cancel it with `hamster site "
@@ -454,6 +462,11 @@ constexpr AlarmKind kAlarmKinds[] = {
      "`hamster backup status NAME` says why. If its node is down, start it. If that node is gone, "
      "run `hamster backup set NAME -here` on another one.",
      "docs/reference/alarms.md#backup_overdue", "NAME"},
+    {AlarmId::kWriteOverdue, "write_overdue", kWarning,
+     "What is stored is safe. But if the bucket holds backups, they are no longer up to date.",
+     "Check the program that writes to it. If it has been retired, run `hamster bucket expect "
+     "BUCKET off`.",
+     "docs/reference/alarms.md#write_overdue", "BUCKET"},
     {AlarmId::kBackupNearlyFull, "backup_nearly_full", kWarning,
      "The snapshots are intact. Once the destination is full, runs fail.",
      "If old data cannot be removed, fix the cause, and run `hamster backup run NAME`. Otherwise "
@@ -494,12 +507,12 @@ constexpr AlarmKind kAlarmKinds[] = {
     {AlarmId::kRecoveryUnfinished,
      "recovery_unfinished",
      kWarning,
-     "Later changes are gone, so revoked keys can work again. Lifecycle rules are paused. Shards "
-     "that this metadata does not know are kept, and take space.",
-     {"Check what is missing, and look for newer metadata.",
-      {When::kNothingNewer, Remedy::kDropUnknownShards, Loss::kUnknownShards},
-      "Lifecycle rules then resume."},
-     "docs/guides/recover-cluster.md#after-a-recovery"},
+     "Until this alarm ends, lifecycle rules are paused, and shards that this metadata does not "
+     "know are kept and take space.",
+     {"If the store went back to older metadata, check what is missing, and look for newer "
+      "metadata.",
+      {When::kNothingNewer, Remedy::kDropUnknownShards, Loss::kUnknownShards}},
+     "docs/guides/recovery.md#after-a-recovery"},
     {AlarmId::kBackupOutdated, "backup_outdated", kWarning,
      "The cluster is intact, but this backup alone does not restore everything.",
      "Make a new one: `hamster backup-metadata FILE`.", "docs/guides/backups.md#copy-the-metadata"},
@@ -514,7 +527,7 @@ constexpr AlarmKind kAlarmKinds[] = {
      "lost.",
      "If there were several, run `hamster objects -lost`. If nobody restored a snapshot, check the "
      "disk: it has lost writes.",
-     "docs/guides/snapshots.md#several-nodes"},
+     "docs/reference/repair.md#nodes-from-snapshots"},
     {AlarmId::kObjectsWithoutRedundancy, "objects_without_redundancy", kInfo,
      "Until they are rewritten, these objects do not survive the loss of that disk.",
      "Wait. Do not stop or replace a node until this alarm has ended.",
@@ -540,17 +553,39 @@ bool fits_placeholder(std::string_view name, std::string_view placeholder) {
            name.contains('/') == (placeholder == "DISK");
 }
 
+// An alarm is raised without a view of the whole cluster. So its action leaves to `hamster repair`
+// each step that depends on the members, on what is down or on an earlier step, and each step that
+// can lose data.
+bool belongs_in_action(const base::AdviceStep& step, AlarmId alarm) {
+    if (step.remedy == Remedy::kStartNodes) return alarm == AlarmId::kNodeDown;
+    if (step.remedy == Remedy::kReconnectDisks) return alarm == AlarmId::kDiskDown;
+    constexpr When kLeftToRepair[] = {When::kItStays, When::kItStaysAlone, When::kItStaysInCluster,
+                                      When::kDiskReadOnly};
+    return step.loss == Loss::kNone && !std::ranges::contains(kLeftToRepair, step.when);
+}
+
+std::string alarm_action(const AlarmKind& kind) {
+    const auto steps = kind.advice.steps();
+    const auto has_remedy = [](const base::AdviceStep& step) { return step.remedy.has_value(); };
+    std::string action = std::ranges::any_of(steps, has_remedy) ? "Run `hamster repair`." : "";
+    for (const base::AdviceStep& step : steps) {
+        if (belongs_in_action(step, kind.id)) action += (action.empty() ? "" : " ") + step.text();
+    }
+    return action;
+}
+
 std::string_view take_until(std::size_t end, std::string_view* text) {
     const std::string_view taken = text->substr(0, end);
     text->remove_prefix(taken.size());
     return taken;
 }
 
-// Fills the placeholders in the kind's advice with the names in `subject`. `kind.subject` is the
-// pattern of the subject, such as "BUCKET to NAME/": its words in capitals are the placeholders.
-std::string advice_about(const AlarmKind& kind, std::string_view subject) {
+}  // namespace
+
+// `kind.subject` is the pattern of the subject, such as "BUCKET to NAME/": its words in capitals
+// are the placeholders.
+std::string with_subject(std::string text, const AlarmKind& kind, std::string_view subject) {
     constexpr std::string_view kCapitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
-    std::string text = kind.advice.text();
     for (std::string_view form = kind.subject; !form.empty();) {
         const std::string_view placeholder = take_until(form.find_first_not_of(kCapitals), &form);
         const std::string_view separator = take_until(form.find_first_of(kCapitals), &form);
@@ -567,32 +602,44 @@ std::string advice_about(const AlarmKind& kind, std::string_view subject) {
     return text;
 }
 
-}  // namespace
-
 std::span<const AlarmKind> alarm_kinds() { return kAlarmKinds; }
 
-void Alarms::raise(AlarmId id, std::string subject, std::string text) {
+std::string_view name_of_alarm(AlarmId id) { return kAlarmKinds[std::to_underlying(id)].name; }
+
+const AlarmKind* alarm_kind_named(std::string_view name) {
+    const auto* const kind = std::ranges::find(kAlarmKinds, name, &AlarmKind::name);
+    return kind == std::end(kAlarmKinds) ? nullptr : kind;
+}
+
+void Alarms::raise(AlarmId id, std::string subject, std::string text, bool is_critical) {
     while (text.ends_with('.')) text.pop_back();
-    // The list stays sorted by id and subject. The ids are in the order of their severity, so the
-    // worst alarm is the first.
-    std::size_t at = 0;
-    while (at < ids_.size() && std::tie(ids_[at], alarms_[at].subject) < std::tie(id, subject))
-        ++at;
-    if (at < ids_.size() && ids_[at] == id && alarms_[at].subject == subject) {
-        if (!alarms_[at].text.contains(text)) alarms_[at].text += "; " + text;
-        return;
-    }
     const AlarmKind& kind = kAlarmKinds[std::to_underlying(id)];
-    std::string action = advice_about(kind, subject);
+    Alarm alarm{.name = std::string(kind.name),
+                .severity = std::string(kind.severity),
+                .subject = std::move(subject),
+                .meaning = std::string(kind.meaning),
+                .manual = std::string(kind.manual)};
+    alarm.action = with_subject(alarm_action(kind), kind, alarm.subject);
+    // An earlier one is taken out and put in again, because its place depends on its severity.
+    const auto is_same = [&alarm](const Alarm& other) {
+        return other.name == alarm.name && other.subject == alarm.subject;
+    };
+    if (const auto same = std::ranges::find_if(alarms_, is_same); same != alarms_.end()) {
+        alarm = std::move(*same);
+        ids_.erase(ids_.begin() + (same - alarms_.begin()));
+        alarms_.erase(same);
+    }
+    if (!alarm.text.contains(text)) alarm.text += alarm.text.empty() ? text : "; " + text;
+    if (is_critical) alarm.severity = kCritical;
+    // The ids are in the order of their usual severity, and an alarm can only rise to critical.
+    const auto place_of = [](AlarmId its_id, const Alarm& one) {
+        return std::tuple(one.severity != kCritical, its_id, std::string_view(one.subject));
+    };
+    std::size_t at = 0;
+    while (at < ids_.size() && place_of(ids_[at], alarms_[at]) < place_of(id, alarm)) ++at;
     const auto offset = static_cast<std::ptrdiff_t>(at);
     ids_.insert(ids_.begin() + offset, id);
-    alarms_.insert(alarms_.begin() + offset, {.name = std::string(kind.name),
-                                              .severity = std::string(kind.severity),
-                                              .subject = std::move(subject),
-                                              .text = std::move(text),
-                                              .meaning = std::string(kind.meaning),
-                                              .action = std::move(action),
-                                              .manual = std::string(kind.manual)});
+    alarms_.insert(alarms_.begin() + offset, std::move(alarm));
 }
 
 }  // namespace hamster::admin

@@ -83,6 +83,7 @@ enum class AlarmId : std::uint8_t {
     kAuditLogFlooded,
     kTargetNearlyLoses,
     kTargetFailing,
+    kAlertFailing,
     kSiteHandsOver,
     kSitePairingEnded,
     kSiteUnreachable,
@@ -98,6 +99,7 @@ enum class AlarmId : std::uint8_t {
     kBackupDamaged,
     kBackupIncomplete,
     kBackupOverdue,
+    kWriteOverdue,
     kBackupNearlyFull,
     kBackupOldPassword,
     kImportFailed,
@@ -115,8 +117,8 @@ enum class AlarmId : std::uint8_t {
 struct AlarmKind {
     AlarmId id;
     std::string_view name;
-    std::string_view severity;
-    std::string_view meaning;  // what the alarm means for the data and for clients
+    std::string_view severity;  // the usual one; see Alarms::raise()
+    std::string_view meaning;   // what the alarm means for the data and for clients
     base::Advice advice;
     std::string_view manual;  // the path and anchor of its section in the manual
     // The form of its subjects, in the placeholders of the advice, such as "BUCKET to NAME/". The
@@ -125,6 +127,11 @@ struct AlarmKind {
 };
 // Returns all kinds, in the order of AlarmId.
 std::span<const AlarmKind> alarm_kinds();
+std::string_view name_of_alarm(AlarmId id);
+// Returns null for an alarm of a later release.
+const AlarmKind* alarm_kind_named(std::string_view name);
+// Fills the placeholders in `text`, which is advice of `kind`, with the names in `subject`.
+std::string with_subject(std::string text, const AlarmKind& kind, std::string_view subject);
 
 // One active alarm. It carries the texts of its kind, so that a client of another release needs no
 // table.
@@ -149,11 +156,13 @@ struct Alarm {
     }
 };
 
-// Alarms in the order of AlarmId, then of their subjects. No two have the same kind and subject.
+// Alarms in the order of their severity, then of AlarmId, then of their subjects. No two have the
+// same kind and subject.
 class Alarms {
   public:
-    // If there is one of this kind and subject, the text is added to its text.
-    void raise(AlarmId id, std::string subject, std::string text);
+    // If there is one of this kind and subject, the text is added to its text. With `is_critical`
+    // it is critical whatever its kind says: what the kind warns of has happened.
+    void raise(AlarmId id, std::string subject, std::string text, bool is_critical = false);
     [[nodiscard]] const std::vector<Alarm>& all() const { return alarms_; }
 
   private:

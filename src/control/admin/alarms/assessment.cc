@@ -46,6 +46,17 @@ std::vector<Alarm> with_cause_first(std::vector<Alarm> alarms) {
     return alarms;
 }
 
+// Once all objects fit the disks, another `hamster optimize` would not end the alarm sooner.
+std::vector<Alarm> with_ended_conversion(std::vector<Alarm> alarms, const LeaderView& cluster) {
+    for (Alarm& alarm : alarms) {
+        if (!is_one_of(alarm, {AlarmId::kLayoutStuck}) || !stored_objects_fit(cluster)) continue;
+        alarm.action =
+            "Wait. All objects fit the disks now, and the alarm ends once their old shards are "
+            "deleted.";
+    }
+    return alarms;
+}
+
 std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
                               const ClusterStatus& cluster,
                               const std::vector<std::string>& own_notes) {
@@ -71,7 +82,9 @@ std::vector<Alarm> all_alarms(const NodeStatus& here, MemberStatus self,
     } else if (cluster.error) {
         raise_without_leader(self, *cluster.error, own_notes, &alarms);
     }
-    return with_cause_first(with_undo_windows(alarms.all(), here.undo_windows));
+    std::vector<Alarm> all = with_undo_windows(alarms.all(), here.undo_windows);
+    if (cluster.view) all = with_ended_conversion(std::move(all), *cluster.view);
+    return with_cause_first(std::move(all));
 }
 
 // Returns why the verdict cannot be "all is well" although no alarm says so: a node starts or
@@ -145,7 +158,15 @@ Assessment assess(const NodeStatus& here, MemberStatus self, const ClusterStatus
                   const std::vector<std::string>& own_notes) {
     std::vector<Alarm> alarms = all_alarms(here, std::move(self), cluster, own_notes);
     std::string not_known = what_is_not_known(here, cluster, alarms);
-    return conclude(std::move(alarms), std::move(not_known));
+    Assessment out = conclude(std::move(alarms), std::move(not_known));
+    // This does not go into `not_known`: the alarms are complete, and `hamster repair` acts on
+    // them.
+    if (here.temporary && out.verdict == kVerdictOk) {
+        out.verdict = kVerdictUnknown;
+        out.summary =
+            "UNKNOWN: `hamster repair` runs this node for a while, and it serves no clients.";
+    }
+    return out;
 }
 
 std::string headline(const Alarm& alarm) {

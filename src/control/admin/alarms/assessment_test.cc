@@ -7,6 +7,9 @@
 #include <set>
 
 #include "admin/alarms/cluster_alarms.h"
+#include "admin/ops/repair_plan.h"
+#include "admin/ops/status_texts.h"
+#include "base/partitions.h"
 #include "cluster/layout/durability.h"
 
 namespace hamster::admin::assessment_test {
@@ -189,6 +192,8 @@ const Case kCasesOfNodes[] = {
      [](Scene& s, bool is) { s.here.contradictions = {.count = 2, .recent = is}; }},
     {"master_key_unused:n3", [](Scene& s, bool is) { s.other.set_clear_text(is ? "clear" : ""); }},
     {"master_key_missing:n3", [](Scene& s, bool is) { s.other.set_lacks_master_key(is); }},
+    {"alert_failing:n3",
+     [](Scene& s, bool is) { s.concerns().set_failing_alerts(is ? "ops" : ""); }},
     {"audit_stream_failing:n3",
      [](Scene& s, bool is) { s.other.set_audit_stream_error(is ? "no such bucket" : ""); }},
     {"key_service:n3",
@@ -328,6 +333,16 @@ const Case kCasesOfTheCluster[] = {
     {"quota_nearly_full:photos",
      [](Scene& s, bool is) {
          if (is) s.here.nearly_full_quotas = {{"bucket", "photos", "objects", 9, 10}};
+     }},
+    {"write_overdue:backups",
+     [](Scene& s, bool is) {
+         s.here.expected_writes.due_first = {{.name = "backups", .is_overdue = is}};
+     }},
+    {"write_overdue:backups",
+     [](Scene& s, bool is) {
+         s.here.expected_writes.due_first = {{.name = "backups", .is_overdue = true}};
+         s.here.site =
+             SiteStatus{.role = is ? SiteRole::kFirst : SiteRole::kSecond, .read_only = !is};
      }},
     {"target_failing:thumbs",
      [](Scene& s, bool is) {
@@ -576,6 +591,92 @@ TEST(Alarms, KindsAreCompleteAndTheWorstComeFirst) {
     EXPECT_EQ(severities, (std::vector{kCritical, kWarning, kInfo}));
 }
 
+// With `is` the alarm is critical. Without, it is as near as a warning can come.
+const Case kCasesThatRise[] = {
+    {"certificate_ends:n3",
+     [](Scene& s, bool is) { s.other.set_tls_end_ms(is ? kNowMs : kNowMs + 1000); }},
+    {"certificate_ends:n3",
+     [](Scene& s, bool is) {  // one of two has ended
+         s.other.set_tls_end_ms(kNowMs + 1000);
+         s.other.set_ca_end_ms(is ? kNowMs : kNowMs + 1000);
+     }},
+    {"clock_differs:n3",
+     [](Scene& s, bool is) { s.other.set_clock_ahead_ms(is ? 900'001 : 900'000); }},
+    {"descriptors_low:n3",
+     [](Scene& s, bool is) {
+         s.other.set_descriptor_limit(1000);
+         s.other.set_open_descriptors(is ? 1000 : 999);
+     }},
+    {"quota_nearly_full:photos",
+     [](Scene& s, bool is) {
+         s.here.nearly_full_quotas = {{"bucket", "photos", "objects", is ? 10U : 9U, 10}};
+     }},
+    {"site_hands_over:",
+     [](Scene& s, bool is) {
+         s.here.site =
+             SiteStatus{.role = is ? SiteRole::kHandingOver : SiteRole::kSecond, .read_only = true};
+         s.here.site->nothing_missing = true;
+     }},
+};
+
+TEST(Alarms, AWarningBecomesCriticalWhenClientsFail) {
+    for (const Case& one : kCasesThatRise) {
+        for (const bool is : {false, true}) {
+            Scene scene;
+            one.change(scene, is);
+            EXPECT_EQ(names_in(scene.assessed()), one.alarms);
+            EXPECT_EQ(scene.assessed().verdict, is ? kCritical : kWarning) << one.alarms;
+        }
+    }
+}
+
+TEST(Alarms, OneThatHasRisenComesBeforeAllWarnings) {
+    Alarms alarms;
+    alarms.raise(AlarmId::kNodeDown, "n3", "down");
+    alarms.raise(AlarmId::kCertificateEnds, "n1", "soon");
+    alarms.raise(AlarmId::kCertificateEnds, "n2", "soon");
+    alarms.raise(AlarmId::kCertificateEnds, "n2", "ended", true);
+    alarms.raise(AlarmId::kCertificateEnds, "n2", "soon");
+    alarms.raise(AlarmId::kDiskFull, "n1", "full");
+    EXPECT_EQ(names_in({.alarms = alarms.all()}),
+              "disk_full:n1 certificate_ends:n2 node_down:n3 certificate_ends:n1");
+    EXPECT_EQ(headline(alarms.all().at(1)), "CRITICAL: soon; ended");
+}
+
+TEST(Alarms, UploadsFailWhileANodeIsDownThatEachOfThemNeeds) {
+    Scene scene;
+    scene.n3.state = MemberState::kDown;
+    scene.n3.slots = base::partitions();
+    scene.layout.current.profile = "1+1";
+    LeaderView view = scene.cluster().view.value_or(LeaderView{});
+    const auto raised = [&view] {
+        Alarms found;
+        raise_for_cluster(view, &found);
+        return names_in({.alarms = found.all()});
+    };
+    view.members.at(0).slots = view.members.at(1).slots = base::partitions() / 2U;
+    EXPECT_EQ(raised(), "uploads_fail: node_down:n3");  // it is alone in one of two zones
+    ++view.members.at(0).slots;
+    --view.members.at(2).slots;
+    EXPECT_EQ(raised(), "node_down:n3");
+    view.members.erase(view.members.begin());
+    EXPECT_EQ(raised(), "uploads_fail: node_down:n3");  // one of two nodes
+}
+
+TEST(Assessment, AnOverdueWriteSaysHowLongAndHowToEndIt) {
+    Scene scene;
+    scene.here.expected_writes = {.due_first = {{.name = "backups",
+                                                 .every_s = 93'600,
+                                                 .waited_s = 97'300,
+                                                 .is_overdue = true}},
+                                  .overdue = 1};
+    EXPECT_EQ(scene.assessed().summary,
+              "WARNING: the bucket backups has had no write for 27 h, and expects one every 26 h.");
+    EXPECT_TRUE(scene.assessed().alarms.at(0).action.contains("bucket expect backups off`"));
+    scene.here.expected_writes.overdue = 500;
+    EXPECT_EQ(names_in(scene.assessed()), "write_overdue: write_overdue:backups");
+}
+
 TEST(Alarms, CommandsHaveTheNameOfTheSubject) {
     const auto action = [](AlarmId id, std::string subject) {
         Alarms alarms;
@@ -605,6 +706,48 @@ TEST(Alarms, NoRemarkAdvisesACommandThatCanLoseData) {
             }
         }
     }
+}
+
+TEST(Assessment, OnlyAKnownRecoveryIsSaidToHaveLostChanges) {
+    Scene scene;
+    scene.concerns().set_recovered_to("noon");
+    EXPECT_TRUE(scene.assessed().summary.contains("of noon. Changes between then and"));
+    scene.concerns().set_recovered_to(std::string(kNoKnownRecovery));
+    const Alarm alarm = scene.assessed().alarms.at(0);
+    EXPECT_EQ(alarm.text, "n3 keeps unknown shards as a precaution, and knows of no recovery");
+    EXPECT_FALSE(alarm.meaning.contains("changes") || alarm.meaning.contains("revoked"));
+}
+
+TEST(Alarms, AnActionLeadsWithRepairAndHasNoStepThatCannotApply) {
+    for (const AlarmKind& kind : alarm_kinds()) {
+        Alarms alarms;
+        alarms.raise(kind.id, "", "it is wrong");
+        const std::string action = alarms.all().front().action;
+        const bool is_node_down = kind.id == AlarmId::kNodeDown;
+        for (const base::AdviceStep& step : kind.advice.steps()) {
+            EXPECT_TRUE(step.remedy ? action.starts_with("Run `hamster repair`.")
+                                    : action.contains(step.remark))
+                << action;
+            if (!action.contains(step.text())) continue;
+            EXPECT_EQ(step.loss, base::Loss::kNone) << action;
+            for (const bool is_alone : {!is_node_down, false}) {
+                const Circumstances seen{.is_alone = is_alone,
+                                         .may_have_node_down = is_node_down,
+                                         .may_have_disk_down = kind.id == AlarmId::kDiskDown};
+                EXPECT_TRUE(can_apply(step, seen)) << action;
+            }
+        }
+    }
+}
+
+TEST(Assessment, ConvertedObjectsAreNotToBeOptimizedAgain) {
+    Scene scene;
+    scene.layout.hindrance = "objects need 6 nodes and there are 3: add nodes";
+    scene.layout.stored = {{.profile = "2+1", .blobs = 1}, {.profile = "4+2", .blobs = 1}};
+    EXPECT_TRUE(scene.assessed().alarms.at(0).action.contains("`hamster optimize`"));
+    scene.layout.stored.pop_back();
+    EXPECT_EQ(names_in(scene.assessed()), "layout_stuck:");
+    EXPECT_TRUE(scene.assessed().alarms.at(0).action.starts_with("Wait."));
 }
 
 TEST(Assessment, AdviceAboutTheTopologyIsNoAlarm) {
@@ -666,6 +809,14 @@ TEST(Assessment, AnElectionOrAStartIsNeitherWellNorAnAlarm) {
         scene.assessed().summary,
         "UNKNOWN: this node is not ready yet: no leader is known; the cluster has no leader.");
     EXPECT_EQ(scene.assessed().verdict, "unknown");
+}
+
+TEST(Assessment, TheTemporaryNodeOfRepairIsNotWell) {
+    Scene scene;
+    scene.here.temporary = true;
+    EXPECT_EQ(scene.assessed().verdict, "unknown");
+    EXPECT_TRUE(scene.assessed().summary.contains("serves no clients"));
+    EXPECT_EQ(scene.assessed().not_known, "");
 }
 
 TEST(Assessment, WithoutDurabilityCountsTheVerdictIsUnknown) {
@@ -732,6 +883,19 @@ TEST(Assessment, NothingIsWellWhileObjectsAreCountedAsUnreadable) {
     EXPECT_EQ(
         scene.assessed().summary,
         "UNKNOWN: shards are moving, and up to 184 objects or parts may not be readable now.");
+}
+
+TEST(Assessment, ANewMemberThatIsLostStaysDownWhileItsShardsAreNeeded) {
+    Scene scene;
+    scene.counts.worst_case = true;
+    scene.counts.unreadable.objects = 6;
+    scene.n3 = {.node = "n3",
+                .role = MemberRole::kLearner,
+                .state = MemberState::kDown,
+                .leaving = true,
+                .slots_pending = 10,
+                .seconds_since_join = 60};
+    EXPECT_TRUE(scene.assessed().summary.contains("cannot be read now, while n3 is down"));
 }
 
 TEST(Alarms, DurabilityAlarmsStayWhileTheCountsAreUnknown) {

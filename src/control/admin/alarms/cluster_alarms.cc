@@ -11,11 +11,13 @@
 #include "admin/alarms/site_alarms.h"
 #include "admin/ops/backups/plan_alarms.h"
 #include "admin/ops/status_texts.h"
+#include "base/partitions.h"
 #include "base/planted.h"
 #include "base/units.h"
 #include "cluster/layout/durability.h"
 #include "meta/schema/feed.h"
 #include "meta/schema/undo_window.h"
+#include "placement/profile.h"
 
 namespace hamster::admin {
 
@@ -90,7 +92,7 @@ void raise_for_notes(const std::vector<std::string>& notes, Alarms* alarms) {
 // Whether the member has just joined, has not responded yet, and has neither a vote nor shards.
 bool is_arriving(const MemberStatus& member) {
     return member.silent_ms == 0 && member.role != MemberRole::kVoter && member.slots == 0 &&
-           member.seconds_since_join.value_or(0) < kArrivesWithinS;
+           member.slots_pending == 0 && member.seconds_since_join.value_or(0) < kArrivesWithinS;
 }
 
 bool is_missed(const MemberStatus& member) { return member.is_down() && !is_arriving(member); }
@@ -182,14 +184,28 @@ bool has_one_disk_for_uploads(const LeaderView& cluster, const LayoutStatus& lay
     std::ptrdiff_t out = 0;
     std::ptrdiff_t all = 0;
     for (const MemberStatus& member : cluster.members) {
-        out += std::ranges::count_if(member.disks, &DiskStatus::is_out);
-        all += std::max<std::ptrdiff_t>(std::ssize(member.disks), 1);
+        const std::ptrdiff_t disks = std::max<std::ptrdiff_t>(std::ssize(member.disks), 1);
+        out += is_missed(member) ? disks : std::ranges::count_if(member.disks, &DiskStatus::is_out);
+        all += disks;
     }
     return out > 0 && all - out == 1 && !layout.current.profile.ends_with("+0");
 }
 
+// With two copies, an upload needs both slots of some partition. A node that is alone in one of two
+// zones has one slot of every partition, so none is whole while that node is down.
+bool lacks_second_copy_everywhere(const LeaderView& cluster, const LayoutStatus& layout) {
+    std::uint64_t slots = 0;
+    for (const MemberStatus& member : cluster.members) slots += member.slots;
+    const auto is_needed_by_all = [](const MemberStatus& member) {
+        return is_missed(member) && member.slots == base::partitions();
+    };
+    return layout.current.profile == "1+1" && slots == 2ULL * base::partitions() &&
+           std::ranges::any_of(cluster.members, is_needed_by_all);
+}
+
 void raise_for_layout(const LeaderView& cluster, const LayoutStatus& layout, Alarms* alarms) {
-    if (has_one_disk_for_uploads(cluster, layout)) {
+    if (has_one_disk_for_uploads(cluster, layout) ||
+        lacks_second_copy_everywhere(cluster, layout)) {
         alarms->raise(AlarmId::kUploadsFail, "", "uploads fail" + who_is_down_text(cluster));
     }
     if (const auto bytes = bytes_without_redundancy(layout)) {
@@ -422,6 +438,21 @@ void raise_for_undo_windows(const UndoWindowSurvey& windows, Alarms* alarms) {
                               windows.shrinking));
 }
 
+void raise_for_expected_writes(const WriteSurvey& writes, Alarms* alarms) {
+    for (const ExpectingBucket& bucket : writes.due_first) {
+        if (!bucket.is_overdue) continue;
+        alarms->raise(AlarmId::kWriteOverdue, bucket.name,
+                      fmt::format("the bucket {} has had no write for {}, and expects one every {}",
+                                  bucket.name, write_age_text(bucket.waited_s),
+                                  write_age_text(bucket.every_s)));
+    }
+    if (writes.overdue <= writes.due_first.size()) return;
+    alarms->raise(AlarmId::kWriteOverdue, "",
+                  fmt::format("the writes of {} buckets are overdue; `hamster bucket list` shows "
+                              "all of them",
+                              writes.overdue));
+}
+
 }  // namespace
 
 void raise_for_cluster(const LeaderView& cluster, Alarms* alarms) {
@@ -484,11 +515,15 @@ std::string why_risk_is_unknown(const LeaderView& cluster) {
     return why;
 }
 
+std::vector<AlarmId> uncounted_alarms(const LeaderView& cluster) {
+    if (!cluster.durability || cluster.durability->counts) return {};
+    return {AlarmId::kObjectsUnreadable, AlarmId::kObjectsAtRisk};
+}
+
 void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& active_alarms,
                           Alarms* alarms) {
-    if (!cluster.durability || cluster.durability->counts) return;
-    for (const AlarmId id : {AlarmId::kObjectsUnreadable, AlarmId::kObjectsAtRisk}) {
-        const std::string_view name = alarm_kinds()[std::to_underlying(id)].name;
+    for (const AlarmId id : uncounted_alarms(cluster)) {
+        const std::string_view name = name_of_alarm(id);
         for (const Alarm& alarm : active_alarms) {
             if (alarm.name == name) alarms->raise(id, alarm.subject, alarm.text);
         }
@@ -526,8 +561,12 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms) {
                 : fmt::format("{} of the {} {}", quota.used, quota.limit, quota.resource);
         alarms->raise(
             AlarmId::kQuotaNearlyFull, quota.name,
-            fmt::format("{} {} has {} that its quota allows", quota.of, quota.name, share));
+            fmt::format("{} {} has {} that its quota allows", quota.of, quota.name, share),
+            quota.used >= quota.limit);
     }
+    // Clients cannot write to a second site. The site that takes their writes raises this alarm.
+    if (!here.site || !here.site->read_only)
+        raise_for_expected_writes(here.expected_writes, alarms);
     if (here.flood) raise_for_flood(*here.flood, alarms);
     for (const TargetStatus& target : here.targets) raise_for_target(target, alarms);
     if (here.site) raise_for_site(*here.site, alarms);
@@ -556,6 +595,23 @@ void raise_without_leader(const MemberStatus& self, const std::string& why,
     } else if (self.vitals && !self.vitals->not_ready.empty()) {
         alarms->raise(AlarmId::kNoLeader, self.node, why);
     }
+}
+
+bool stored_objects_fit(const LeaderView& cluster) {
+    const std::optional<LayoutStatus>& layout = cluster.layout;
+    if (!layout || layout->stored.empty()) return false;
+    std::size_t disks = 0;
+    for (const MemberStatus& member : cluster.members) {
+        if (member.is_down() || member.leaving) continue;
+        if (member.disks.empty()) ++disks;  // a member that lists no disks has one
+        for (const DiskStatus& disk : member.disks) {
+            if (!disk.is_out()) ++disks;
+        }
+    }
+    return std::ranges::all_of(layout->stored, [disks](const StoredInProfile& stored) {
+        const auto profile = placement::parse_profile(stored.profile);
+        return stored.blobs == 0 || (profile && profile->width() <= disks);
+    });
 }
 
 bool is_alarm_note(std::string_view note) { return mistake_in(note) != nullptr; }

@@ -30,14 +30,18 @@ std::string first_unhealthy_text(const LeaderView& cluster, const std::string& s
 // are unreadable in the worst case of a move of shards. Returns "" otherwise.
 std::string why_risk_is_unknown(const LeaderView& cluster);
 
+// Returns the kinds of alarms that cannot be raised now, because the leader has no durability
+// counts.
+std::vector<AlarmId> uncounted_alarms(const LeaderView& cluster);
+
 // While the leader has no durability counts, raises again those of the active alarms
 // `active_alarms` that depend on the counts, so that they do not end.
 void keep_while_uncounted(const LeaderView& cluster, const std::vector<Alarm>& active_alarms,
                           Alarms* alarms);
 
 // Raises the alarms that any node can derive from its metadata: about object locks, held buckets
-// (in which deletes are blocked since the metadata was rolled back), quotas, the consumers of the
-// change feed, and the metadata backup.
+// (in which deletes are blocked since the metadata was rolled back), quotas, overdue writes, the
+// consumers of the change feed, and the metadata backup.
 void raise_for_metadata(const NodeStatus& here, Alarms* alarms);
 
 // Raises the alarms of the node `self` when no leader has responded to it, for the reason `why`.
@@ -45,6 +49,10 @@ void raise_for_metadata(const NodeStatus& here, Alarms* alarms);
 // starting, a missing leader is no alarm.
 void raise_without_leader(const MemberStatus& self, const std::string& why,
                           const std::vector<std::string>& notes, Alarms* alarms);
+
+// Whether the disks in use are enough for the shards of every live object. The layout then waits
+// at most for the old shards of converted or deleted objects to be collected.
+bool stored_objects_fit(const LeaderView& cluster);
 
 // Whether one of LeaderView::notes is an alarm, and so need not be shown as a note.
 bool is_alarm_note(std::string_view note);

@@ -11,6 +11,8 @@
 #include "admin/ops/status_texts.h"
 #include "base/units.h"
 #include "cluster/rollback/rollback_detector.h"
+#include "runtime/real/deleted_files.h"
+#include "s3/auth/signature_checks.h"
 
 namespace hamster::admin {
 
@@ -44,13 +46,15 @@ class NodeAlarmChecks {
     void check_service() const;
 
   private:
-    void raise(AlarmId id, std::string_view predicate) const {
-        alarms_->raise(id, member_.node, fmt::format("{} {}", member_.node, predicate));
+    void raise(AlarmId id, std::string_view predicate, bool is_critical = false) const {
+        alarms_->raise(id, member_.node, fmt::format("{} {}", member_.node, predicate),
+                       is_critical);
     }
     // Raises an alarm with a text that the node itself has reported, unless that text is empty.
-    void quote(AlarmId id, std::string_view words) const {
+    void quote(AlarmId id, std::string_view words, bool is_critical = false) const {
         if (words.empty()) return;
-        alarms_->raise(id, member_.node, fmt::format("on {}: {}", member_.node, words));
+        alarms_->raise(id, member_.node, fmt::format("on {}: {}", member_.node, words),
+                       is_critical);
     }
     void check_expiry(std::string_view what, std::optional<std::uint64_t> left_s,
                       std::uint64_t soon_s) const;
@@ -73,8 +77,14 @@ void NodeAlarmChecks::check_metadata() const {
     }
     quote(AlarmId::kMetadataDamaged, vitals_.metadata_damage);
     quote(AlarmId::kMetadataContradiction, vitals_.contradictions);
-    if (!vitals_.recovered_to.empty()) {
-        raise(AlarmId::kRecoveryUnfinished, "went back to the metadata of " + vitals_.recovered_to);
+    if (vitals_.recovered_to == kNoKnownRecovery) {
+        raise(AlarmId::kRecoveryUnfinished,
+              "keeps unknown shards as a precaution, and knows of no recovery");
+    } else if (!vitals_.recovered_to.empty()) {
+        raise(AlarmId::kRecoveryUnfinished,
+              fmt::format("went back to the metadata of {}. Changes between then and the recovery "
+                          "can be missing, so revoked keys can work again",
+                          vitals_.recovered_to));
     }
 }
 
@@ -174,7 +184,7 @@ void NodeAlarmChecks::check_expiry(std::string_view what, std::optional<std::uin
                                    std::uint64_t soon_s) const {
     if (!left_s || *left_s > soon_s) return;
     const std::string when = *left_s == 0 ? "has ended" : "ends in " + base::duration_text(*left_s);
-    quote(AlarmId::kCertificateEnds, fmt::format("{} {}", what, when));
+    quote(AlarmId::kCertificateEnds, fmt::format("{} {}", what, when), *left_s == 0);
 }
 
 void NodeAlarmChecks::check_certificates() const {
@@ -190,19 +200,24 @@ void NodeAlarmChecks::check_service() const {
     }
     if (vitals_.development) raise(AlarmId::kDevelopment, "is set up for development only");
     quote(AlarmId::kAuditStreamFailing, member_.audit_stream_error);
+    if (!vitals_.failing_alerts.empty()) {
+        raise(AlarmId::kAlertFailing, "cannot send alerts to " + vitals_.failing_alerts);
+    }
     for (const std::string& job : vitals_.stalled_jobs) quote(AlarmId::kJobStalled, job);
     const std::uint64_t off_ms = std::max(vitals_.clock_ahead_ms, vitals_.clock_behind_ms);
     if (off_ms >= kClockDiffersMs) {
         raise(AlarmId::kClockDiffers,
               fmt::format("has a clock that is {} {} the time of the cluster",
                           base::duration_text(off_ms / 1000),
-                          vitals_.clock_ahead_ms > 0 ? "ahead of" : "behind"));
+                          vitals_.clock_ahead_ms > 0 ? "ahead of" : "behind"),
+              off_ms > s3::kMaxSkewMs);
     }
     const std::uint64_t limit = vitals_.descriptor_limit;
     if (limit > 0 && vitals_.open_descriptors * 100 / limit >= kDescriptorsLowPercent) {
         raise(AlarmId::kDescriptorsLow,
               fmt::format("has {} of at most {} files and connections open",
-                          vitals_.open_descriptors, limit));
+                          vitals_.open_descriptors, limit),
+              vitals_.open_descriptors >= limit);
     }
     if (vitals_.stalled_ms >= kStallsMs) {
         raise(AlarmId::kMetadataStalls,
@@ -227,6 +242,14 @@ void raise_for_node(const MemberStatus& member, Alarms* alarms) {
         alarms->raise(AlarmId::kRedundancyLowered, "", member.vitals->less_redundancy);
     }
     const NodeAlarmChecks checks(&member, alarms);
+    // The other alarms of this node would advise a restart without the warning.
+    if (member.refusal == runtime::kFilesDeleted) {
+        alarms->raise(AlarmId::kDiskFailed, member.node,
+                      fmt::format("{} accepts no new data: {}. {}. The open files can still be "
+                                  "read, even if another alarm counts their objects as unreadable",
+                                  member.node, member.refusal, runtime::kCopyBeforeRestart));
+        return;
+    }
     checks.check_metadata();
     checks.check_history();
     checks.check_space();

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "admin/alarms/cluster_alarms.h"
 #include "admin/ops/free_space.h"
 #include "admin/ops/status_texts.h"
 #include "base/encoding.h"
@@ -115,6 +116,7 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
                      .ca_seconds_left = seconds_until(health.ca_end_ms())};
     if (health.disk_full_in_s() > 0) out.disk_full_in_seconds = health.disk_full_in_s();
     out.stalled_jobs.assign(concerns.stalled_jobs().begin(), concerns.stalled_jobs().end());
+    out.failing_alerts = concerns.failing_alerts();
     fill_set_back(health.set_back(), &out);
     return out;
 }
@@ -202,7 +204,14 @@ void add_what_disks_waste(LeaderView* view) {
 Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::LiveFrom live_from) {
     cluster::Cluster* const cluster = node->cluster;
     auto asked = co_await cluster->controller().status(live_from);
-    if (!asked) co_return ClusterStatus{.error = base::with_node_names(asked.error().context)};
+    if (!asked) {
+        ClusterStatus leaderless{.error = base::with_node_names(asked.error().context)};
+        std::map<std::string, bool>& reaches = leaderless.reaches.emplace();
+        for (const auto& [id, member] : cluster->roster().nodes()) {
+            if (id != node->facts.node) reaches[member.name()] = cluster->links().is_up(id);
+        }
+        co_return leaderless;
+    }
     const proto::ClusterStatus& status = *asked;
     const auto leader = base::NodeId::from_bytes(status.leader()).value_or(base::NodeId{});
     LeaderView view{.leader = cluster->roster().name_of(leader),
@@ -222,6 +231,13 @@ Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::Liv
             view.members.back().needed = cluster::why_needed(status, member);
     }
     std::ranges::sort(view.members, {}, &MemberStatus::node);
+    // The leader also counts blobs that only await their collection, which no conversion takes.
+    if (view.layout && says_too_few_failure_domains(view.layout->hindrance) &&
+        stored_objects_fit(view)) {
+        std::string& hindrance = view.layout->hindrance;
+        hindrance = hindrance.substr(0, hindrance.find(':')) +
+                    ": they are converted or deleted, but their old shards are still there";
+    }
     add_what_disks_waste(&view);
     if (view.layout) {
         const proto::Layout& layout = status.layout().layout();
@@ -255,6 +271,15 @@ void add_health(const proto::Health& health, std::uint64_t now_ms, MemberStatus*
     if (health.has_concerns()) member->vitals = vitals_in(health, now_ms);
     if (health.has_mirrors()) member->mirrors = mirror_status(health.mirrors());
     if (health.has_links()) member->not_serving = health.not_serving();
+}
+
+MemberStatus status_of_report(const proto::ClusterStatus::Member& member, std::uint64_t now_ms) {
+    MemberStatus out{.node = member.node().name(),
+                     .node_id = base::hex_encode(base::as_bytes(member.node().node_id()))};
+    add_health(member.health(), now_ms, &out);
+    out.host = member.node().host();
+    out.disks = disk_statuses(member);
+    return out;
 }
 
 Task<ClusterStatus> cluster_status(const ClusterCall* node) {

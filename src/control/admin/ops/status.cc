@@ -11,6 +11,7 @@
 #include "admin/alarms/alarm_monitor.h"
 #include "admin/alarms/assessment.h"
 #include "admin/alarms/own_health.h"
+#include "admin/alerts/alerter.h"
 #include "admin/backend.h"
 #include "admin/declare.h"
 #include "admin/identities.h"
@@ -26,6 +27,7 @@
 #include "meta/schema/date_map.h"
 #include "meta/schema/held_buckets.h"
 #include "meta/schema/replication.h"
+#include "meta/view/alerts.h"
 #include "meta/view/backup_plans.h"
 #include "meta/view/feed.h"
 #include "meta/view/feed_targets.h"
@@ -83,9 +85,7 @@ std::optional<std::uint64_t> recovered_to_ms(const Backend& node) {
     if (!node.facts.keeps_unknown_shards) return std::nullopt;
     const auto recoveries = node.metadata->local_view().recoveries();
     if (recoveries && !recoveries->all().empty()) return recoveries->all().rbegin()->state_ms();
-    const bool has_rows = node.metadata->last_stamp() != 0;
-    if (node.facts.restored_to_ms || !has_rows) return node.facts.restored_to_ms;
-    return node.metadata->last_stamp();
+    return node.facts.restored_to_ms;
 }
 
 void add_storage(const Backend& node, NodeStatus* status) {
@@ -182,7 +182,7 @@ Result<std::vector<std::string>> notes_on_open_roles(const meta::View& view) {
 }
 
 // Finds the stored secrets that can no longer be decrypted because a master key was lost: those of
-// access keys, webhooks, the audit export, remote stores, backups and single sign-on.
+// access keys, webhooks, alerts, the audit export, remote stores, backups and single sign-on.
 // `hamster status` names them until the operator has set them again or deleted them.
 
 constexpr std::size_t kMostLostSecretsNamed = 10;
@@ -199,6 +199,11 @@ Result<std::vector<std::string>> lost_secrets(const meta::View& view,
     for (const proto::FeedTarget& target : targets) {
         check(target.sealed_secrets(), crypto::for_feed_target(target.name()),
               target.has_webhook() ? "the webhook " + target.name() : "the audit export");
+    }
+    TRY_ASSIGN(const proto::AlertDestinations alerts, meta::alert_destinations(view));
+    for (const proto::AlertDestination& alert : alerts.destinations()) {
+        check(alert.sealed_secrets(), crypto::for_alert(alert.name()),
+              "the alert destination " + alert.name());
     }
     TRY_ASSIGN(const auto remotes, meta::remotes(view));
     for (const proto::Remote& remote : remotes) {
@@ -255,6 +260,13 @@ Result<std::vector<std::string>> notes_on_settings(const meta::View& view,
     return notes;
 }
 
+std::optional<std::uint64_t> count_alert_destinations(const Backend& node) {
+    const auto stored = meta::alert_destinations(node.metadata->local_view());
+    if (!stored) return std::nullopt;
+    return static_cast<std::uint64_t>(stored->destinations_size()) +
+           node.alerter->own_destinations().size();
+}
+
 }  // namespace
 
 // Metadata that cannot be read is an alarm here, not an error: the operator needs the rest of the
@@ -297,6 +309,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
                       .version = node->facts.release,
                       .level = node->metadata->level(),
                       .state = node->state,
+                      .temporary = node->facts.is_temporary,
                       .uptime_seconds = node->uptime_s(),
                       .s3 = node->facts.s3_address,
                       .admin = node->facts.admin_address};
@@ -344,6 +357,7 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         TRY_ASSIGN(status.unfinished_restores, unfinished_restores(view));
         TRY_ASSIGN(status.undo_windows, survey_undo_windows(view, counting == Counting::kAll));
         TRY_ASSIGN(status.backups, backup_infos(view, date_ms));
+        TRY_ASSIGN(status.expected_writes, survey_expected_writes(view, date_ms));
         return {};
     };
     const auto counted = co_await runtime::run_blocking(&node->control->pool, std::move(work),
@@ -358,6 +372,9 @@ Task<Result<NodeStatus>> node_status(Backend* node, Counting counting) {
         usage.saved_bytes =
             node->metadata->census().compressed().transform(&meta::BlobCount::saved_bytes);
         usage.undo_windows = status.undo_windows;
+        for (const ExpectingBucket& bucket : status.expected_writes.due_first) {
+            if (bucket.last_write_ms) usage.last_writes_ms[bucket.name] = *bucket.last_write_ms;
+        }
         node->usage = std::move(usage);
     }
     status.copy = copy_status(*node, status);
@@ -386,7 +403,8 @@ Task<Result<Status>> get_status(WholeNodeCall* call, Nothing /*request*/) {
     Assessment assessment = assess(here, node->alarms->own_status(), cluster, own_notes(*node));
     co_return Status{.here = std::move(here),
                      .cluster = std::move(cluster),
-                     .assessment = std::move(assessment)};
+                     .assessment = std::move(assessment),
+                     .alert_destinations = count_alert_destinations(*node)};
 }
 
 Task<Result<Scrub>> start_scrub(RepairCall* node, Nothing /*request*/) {

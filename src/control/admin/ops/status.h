@@ -29,6 +29,7 @@
 #include "admin/ops/site/site_status.h"
 #include "admin/ops/transfer/link_status.h"
 #include "admin/undo_window_survey.h"
+#include "admin/write_survey.h"
 
 namespace hamster::admin {
 
@@ -133,6 +134,7 @@ struct NodeStatus {
     OpenEnum<State> state{};
     bool ready = false;
     std::string not_ready{};
+    bool temporary = false;
     std::uint64_t uptime_seconds = 0;
     std::uint64_t buckets = 0;
     std::uint64_t objects = 0;
@@ -180,6 +182,7 @@ struct NodeStatus {
     std::optional<ImportGlance> running_import{};
     std::uint64_t failed_import = 0;   // its number; only for the alarms, so not among the fields
     std::optional<FeedFlood> flood{};  // likewise
+    WriteSurvey expected_writes{};     // likewise
     Fields fields() {
         return {
             {"cluster_id", &cluster_id, "The id of the cluster, in hex."},
@@ -190,6 +193,8 @@ struct NodeStatus {
             {"state", &state, "Whether the process starts, serves, or is about to stop."},
             {"ready", &ready, "Clients get answers at this node."},
             {"not_ready", &not_ready, "Why clients get no answers here. Empty: they do."},
+            {"temporary", &temporary,
+             "`hamster repair` runs this node for a while, without a port for clients.", kIfSet},
             {"uptime_seconds", &uptime_seconds, "How long the node has been running."},
             {"buckets", &buckets, "The number of buckets in the cluster."},
             {"objects", &objects, "The number of objects in the cluster."},
@@ -268,9 +273,12 @@ struct Status {
     NodeStatus here{};
     std::optional<ClusterStatus> cluster{};
     std::optional<Assessment> assessment{};
+    std::optional<std::uint64_t> alert_destinations{};
     Fields fields() {
         return {flattened(&assessment),
                 flattened(&here),
+                {"alert_destinations", &alert_destinations,
+                 "How many destinations of alerts this node knows. Absent if it cannot tell."},
                 {"cluster", &cluster, "The members and the layout, as the leader sees them."}};
     }
 };

@@ -105,6 +105,22 @@ TEST_F(Configuration, ChoicesCountInAnyCase) {
     EXPECT_SAYS(check(0, {"-config", "NONE"}), "File: none");
 }
 
+TEST_F(Configuration, TheDestinationsOfAlertsAreCheckedAndNeverShown) {
+    env["HAMSTER_ALERT"] = "text+https://alerts.example/hush";
+    env["HAMSTER_HEARTBEAT"] = "https://checks.example/hush";
+    EXPECT_FALSE(check(0).contains("hush"));
+    // A warning names the files at the top of the data directory, so the program lies in a folder.
+    std::filesystem::create_directory(home + "/bin");
+    env["HAMSTER_ALERT"] = save("bin/hush", "#!/bin/sh\n");
+    const std::string refusal = check(kExitUsage);
+    EXPECT_SAYS(refusal, "cannot run a program");
+    EXPECT_FALSE(refusal.contains("hush"));
+    std::filesystem::permissions(env["HAMSTER_ALERT"], std::filesystem::perms::owner_all);
+    EXPECT_SAYS(check(0), "takes these settings");
+    env["HAMSTER_HEARTBEAT"] = env["HAMSTER_ALERT"];
+    EXPECT_SAYS(check(kExitUsage), "-heartbeat: the URL does not begin");
+}
+
 TEST_F(Configuration, EveryFlagOfServeIsASettingOrRefusedByName) {
     std::set<std::string> refused;
     for (const Flag& flag : serve_flags()) {
@@ -355,6 +371,7 @@ TEST_F(Configuration, RootsKeysThatAreNotWhatTheySeemGetAWarning) {
 TEST_F(Configuration, ALongerOrShorterNameLeadsToOurs) {
     const std::pair<std::string, std::string> cases[] = {{"console-address", "console"},
                                                          {"HAMSTER_TLS_CERT_FILE", "tls-cert"},
+                                                         {"alert-fil", "alert-file"},
                                                          {"HAMSTER_MASTER_KEY", "master-key-file"},
                                                          {"HAMSTER_DEFAULT_BUCKETS", "buckets"}};
     for (const auto& [written, ours] : cases) {

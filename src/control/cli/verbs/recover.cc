@@ -16,14 +16,12 @@
 #include "base/encoding.h"
 #include "base/reason.h"
 #include "base/units.h"
-#include "cli/config/root_keys.h"
 #include "cli/disks/paths.h"
 #include "cli/key_wrappers.h"
 #include "cli/offline.h"
 #include "cli/ownership.h"
 #include "cli/verbs.h"
 #include "node/disks/lost_disks.h"
-#include "node/disks/open_set.h"
 #include "node/service.h"
 #include "runtime/real/disk.h"
 
@@ -49,14 +47,12 @@ std::string source_text(const RecoveryPlan& plan, const RecoverRequest& request)
     const std::string state =
         fmt::format("the state of {}, up to log entry {}", base::iso8601(plan.state.date_ms()),
                     plan.state.index.value);
+    const std::string warning = plan.warning().empty() ? "" : plan.warning() + "\n";
     if (!plan.rescue) {
         return fmt::format(
             "This node becomes the only voter, with its log up to entry {}: the "
             "state of {}.\n{}",
-            plan.state.index.value, base::iso8601(plan.state.date_ms()),
-            plan.is_unverified ? "Its metadata was found to differ from that of the "
-                                 "others. If another node can start, recover there.\n"
-                               : "");
+            plan.state.index.value, base::iso8601(plan.state.date_ms()), warning);
     }
     const meta::Rescue& rescue = *plan.rescue;
     const bool is_backup = plan.state.source == proto::Recovery::BACKUP;
@@ -74,10 +70,7 @@ std::string source_text(const RecoveryPlan& plan, const RecoverRequest& request)
     }
     return text + fmt::format("What is left of it is in {}{}: {}.\n{}", source,
                               rescue.origin.rows_at ? " and the log before the damage" : "", state,
-                              rescue.knows_voters || !plan.others.empty()
-                                  ? ""
-                                  : "It is not known who else votes. If other nodes have joined "
-                                    "this one since, stop here, and recover on one of them.\n");
+                              warning);
 }
 
 std::string has_text(const AwaitedMember& other) {
@@ -248,18 +241,10 @@ runtime::Task<Result<int>> drop_unknown(runtime::World* world, RecoverRequest re
 runtime::Task<Result<int>> recover_without_disks(const Offline* offline, RecoverRequest request,
                                                  Terminal* terminal) {
     const node::Process process{&offline->loops->control(), {}, &offline->loops->drives(), nullptr};
-    const auto opened = co_await disks::DiskSet::open(
-        process.control, process.drives, node::set_options(process.control, offline->disks));
-    if (opened) {
-        co_return fail(Code::kPrecondition, (*opened)->has_labels()
-                                                ? "this node has enough of its disks: start it"
-                                                : "no node with several disks is there. Name all "
-                                                  "its disks, with -data-dir and -disks");
-    }
-    if (!node::has_too_few_disks(opened.error())) co_return std::unexpected(opened.error());
+    CO_TRY_ASSIGN(const Reason reason, co_await node::check_lost_disks(process, offline->disks));
     const char* const left = offline->labelled.size() == 1 ? "this disk" : "these disks";
     const std::string loss =
-        opened.error().reason == Reason::kNoCurrentMirror
+        reason == Reason::kNoCurrentMirror
             ? fmt::format(
                   "There is no current copy of the metadata on {}. A single-node cluster loses\n"
                   "  its newer objects, or all, unless you have a file of\n"
@@ -298,15 +283,8 @@ Exit run_recover(const Args& args, Terminal& terminal) {
                            args.value("from").value_or(""),
                            {},
                            flags_of_disks(args)};
-    // The external master key or root's key pair can decrypt node.key, the node's TLS key, so
-    // errors here are ignored. If neither works, the error from that file says what is missing.
     crypto::OsKeySource random;
-    request.options.key_wrappers =
-        first_key_wrappers(args, terminal, &random).value_or(crypto::KeyWrappers{});
-    if (const auto pairs = unchecked_root_keys(args)) {
-        request.options.root = pairs->front();
-        if (pairs->size() > 1) request.options.second_root = pairs->back();
-    }
+    request.options = options_to_unseal(args, terminal, &random);
     const bool drops = args.is_on("drop-unknown");
     const bool rejoins = args.is_on("rejoin");
     if (rejoins && (drops || !request.backup.empty())) {

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/reason.h"
 #include "meta/schema/disks.h"
 #include "node/disks/node_disks.h"
 #include "node/disks/rules.h"
+#include "runtime/real/deleted_files.h"
 
 namespace hamster::node {
 
@@ -79,6 +81,11 @@ admin::DiskControl::Sums NodeDisks::sums() const {
         if (supervised->disk->watch().failure().empty()) sums.failure.clear();
         if (supervised->disk->watch().reason().empty()) sums.degraded.clear();
     }
+    // Such a disk stays in use only while it may have the last copy of something.
+    for (const SupervisedDiskPtr& supervised : used) {
+        if (supervised->disk->watch().failure() == runtime::kFilesDeleted)
+            sums.failure = runtime::kFilesDeleted;
+    }
     // An object with parity is acknowledged by two disks at least.
     const bool needs_two = cluster_->roster().nodes().size() == 1 && supervisor_->parity() > 0;
     sums.is_full = with_room < used.size() && with_room < (needs_two ? 2U : 1U);
@@ -89,6 +96,13 @@ std::optional<shards::Stats> NodeDisks::stats_of(base::DiskId disk) const {
     const SupervisedDiskPtr supervised = supervisor_->find(disk);
     if (!supervised || !supervised->is_in_use()) return std::nullopt;
     return supervised->disk->store().stats();
+}
+
+bool NodeDisks::lacks_segments(base::DiskId disk) const {
+    const SupervisedDiskPtr supervised = supervisor_->find(disk);
+    if (!supervised || supervised->is_in_use() || supervised->member.is_missing) return false;
+    const std::optional<Error>& error = supervised->open_error;
+    return error && error->reason == Reason::kSegmentsMissing;
 }
 
 NodeDisks::Faults NodeDisks::recent_faults_of(base::DiskId disk) const {

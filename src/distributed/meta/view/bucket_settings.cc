@@ -27,6 +27,10 @@ std::string compression_text(const BucketSetting& setting) {
     return std::string(name_of_compression(setting.compression().mode()));
 }
 
+std::string expected_write_text(const BucketSetting& setting) {
+    return fmt::format("{}s", setting.expected_write().every_s());
+}
+
 std::string replicas_text(const BucketSetting& setting) {
     return setting.replicas().follows_unlocks() ? "on, with unlocks" : "on";
 }
@@ -94,6 +98,12 @@ constexpr BucketSettingRow kRows[] = {
      .name_in_file = "tags",
      .audit_text = tags_text,
      .at_second_site = AtSecondSite::kCopied},
+    {.kind = BucketSetting::kExpectedWrite,
+     .name = "expected-write",
+     .name_in_file = "expect-write",
+     .audit_text = expected_write_text,
+     .is_listed = false,  // `hamster bucket show` has a line for its value
+     .at_second_site = AtSecondSite::kCopied},
     {.kind = BucketSetting::kPublicAccess,
      .name = "public-access",
      .name_in_file = "block-public-access",
@@ -134,6 +144,11 @@ const google::protobuf::FieldDescriptor* field_of(BucketSetting::SettingCase kin
 }  // namespace setting_table
 
 std::span<const BucketSettingRow> bucket_settings() { return setting_table::kRows; }
+
+bool is_restorable_setting(std::uint32_t kind) {
+    return !bucket_setting(kind).name.empty() && kind != proto::BucketSetting::kProtection &&
+           kind != proto::BucketSetting::kExpectedWrite;
+}
 
 const BucketSettingRow& bucket_setting(std::uint32_t kind) {
     static constexpr BucketSettingRow kUnknown;
