@@ -280,7 +280,9 @@ TEST_F(StoreTest, BitRotCostsOneSliceOnly) {
     }
     EXPECT_EQ(bad, 1);
     // Damage that is read again is not counted again.
-    for (std::uint32_t i = 0; i < 5; ++i) (void)scene.read(shard(100), i);
+    bad = 0;
+    for (std::uint32_t i = 0; i < 5; ++i) bad += scene.read(shard(100), i) ? 0 : 1;
+    EXPECT_EQ(bad, 1);
     EXPECT_EQ(store().stats().corrupt_slices, 2U);
     EXPECT_NE(scene.metrics->render().find("hamster_shards_corrupt_slices_total 2"),
               std::string::npos);
