@@ -10,21 +10,16 @@
 
 #include <memory>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "runtime/world.h"
 
 namespace hamster::runtime {
 
-// The prefix of Device::name for a ZFS pool whose member disks cannot be determined. Other nodes
-// parse it too.
-inline constexpr std::string_view kUnresolvedPoolPrefix = "zfs:";
-
 // The block device under a directory. A string is empty if its value is unknown.
 struct Device {
     std::string key;   // equal for directories that fail together, such as two partitions of a disk
-    std::string name;  // /dev/sdb
+    std::string name;  // /dev/sdb, or as in unresolved_device.h
     std::string serial;
     std::string model;
     bool is_rotational = false;

@@ -8,7 +8,7 @@
 
 #include "base/node_names.h"
 #include "meta/schema/disks.h"
-#include "runtime/drives.h"
+#include "runtime/unresolved_device.h"
 
 namespace hamster::admin {
 

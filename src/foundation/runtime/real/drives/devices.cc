@@ -12,6 +12,8 @@
 #include <sstream>
 #include <system_error>
 
+#include "runtime/unresolved_device.h"
+
 namespace hamster::runtime::real {
 
 namespace {
