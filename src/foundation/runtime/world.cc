@@ -27,6 +27,18 @@ void Random::fill(MutableBytes out) {
     }
 }
 
+Task<Result<std::string>> Disk::try_file_system() { co_return std::string(); }
+
+Task<Result<bool>> Disk::make_private(std::vector<std::string> names) {
+    (void)names;
+    co_return false;
+}
+
+Task<void> Disk::find_deleted_files(std::vector<std::string> folders) {
+    (void)folders;
+    co_return;
+}
+
 Task<Result<std::vector<std::string>>> Network::resolve(std::string host, std::uint16_t port,
                                                         Time deadline) {
     (void)deadline;

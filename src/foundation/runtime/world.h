@@ -184,6 +184,22 @@ class Disk {
     // Returns the drive that holds real_path(), so that the I/O of such a library can also run
     // under the drive's timeout. May be null.
     virtual std::shared_ptr<Drive> drive_of(std::string_view /*path*/) { return nullptr; }
+
+    // The remaining calls do something only for one directory of a real file system.
+
+    // Tries what a node needs of the file system, in a temporary folder. Returns what is lacking,
+    // for people, or an empty string. Fails if that cannot be told, as on a full disk.
+    virtual Task<Result<std::string>> try_file_system();
+    // Takes all permissions of group and others from these entries of the top folder, and their
+    // permission to write from that folder itself. Returns whether it has changed anything. Fails
+    // with kDenied if one stays open to all users.
+    virtual Task<Result<bool>> make_private(std::vector<std::string> names);
+    // Detects that another program has deleted a file below `folders` that is open for writing.
+    // Such a file still takes writes, but is lost when it is closed. So from then on, calls that
+    // make something below its folder durable fail with kIo. Reads go on.
+    virtual Task<void> find_deleted_files(std::vector<std::string> folders);
+    // Whether find_deleted_files() has ever found one. It needs no I/O.
+    [[nodiscard]] virtual bool has_deleted_files() const { return false; }
 };
 
 // Read or write a whole small file. write_file() replaces the file atomically and durably: it
@@ -200,7 +216,8 @@ struct LocalProcess {
     // 0 if the process is not visible to us, for example outside our container
     std::uint32_t pid = 0;
     User user;
-    std::optional<User> login;  // who logged in to start it; sudo does not change this
+    std::optional<User> login;         // who logged in to start it; sudo does not change this
+    bool is_root_or_own_user = false;  // its user is root, or the one that this process runs as
 };
 
 // A connection: bytes in order, both ways. One read and one write may be pending at a time.
@@ -228,8 +245,8 @@ class Stream {
         return [this] { close(); };
     }
     virtual std::string peer() const = 0;  // address:port
-    // Returns the process that connected to a unix socket, or nullopt for other streams. Reads two
-    // small files.
+    // Returns the process at the other end of a unix socket, or nullopt for other streams. Reads a
+    // few small files.
     virtual std::optional<LocalProcess> local_peer() const { return std::nullopt; }
     // Whether either side has closed or reset the connection. Consumes no data. False also if that
     // is unknown.

@@ -26,11 +26,10 @@ constexpr const char* kFolderOfSegments = "shards/segments";
 constexpr const char* kFolderOfRaftLog = "meta/log";
 
 Task<void> look_for_deleted_files(runtime::Disk* disk) {
-    auto* const files = dynamic_cast<runtime::DeletedFiles*>(disk);
-    if (files == nullptr || files->has_deleted_files()) co_return;
+    if (disk->has_deleted_files()) co_return;
     std::vector<std::string> folders{kFolderOfSegments, kFolderOfRaftLog};
-    co_await files->find_deleted_files(std::move(folders));
-    if (!files->has_deleted_files()) co_return;
+    co_await disk->find_deleted_files(std::move(folders));
+    if (!disk->has_deleted_files()) co_return;
     LOG_ERROR("disks", "{} accepts no new data: {}. {}", disk->real_path(""),
               runtime::kFilesDeleted, runtime::kCopyBeforeRestart);
 }
@@ -153,8 +152,7 @@ Task<void> HealthMonitor::probe() {
 }
 
 std::string HealthMonitor::failure() const {
-    const auto* const files = dynamic_cast<const runtime::DeletedFiles*>(&control_->disk);
-    if (files != nullptr && files->has_deleted_files()) return std::string(runtime::kFilesDeleted);
+    if (control_->disk.has_deleted_files()) return std::string(runtime::kFilesDeleted);
     if (is_emptied_) return "its files are gone";
     if (probing_since_ && control_->clock.now() - *probing_since_ >= kProbeHangsAfter) {
         return "its disk hangs";

@@ -18,7 +18,6 @@
 #include "base/assert.h"
 #include "base/reason.h"
 #include "runtime/disk_quota.h"
-#include "runtime/real/deleted_files.h"
 #include "runtime/real/file.h"
 #include "runtime/real/ignored_names.h"
 #include "runtime/real/open_files.h"
@@ -218,7 +217,7 @@ Result<void> write_tag(const Root& root, const std::string& name, const std::str
     return {};
 }
 
-class RealDisk final : public Disk, public DiskQuota, public DeletedFiles {
+class RealDisk final : public Disk, public DiskQuota {
   public:
     RealDisk(RootPtr root, IoDispatcher runner, std::weak_ptr<Drive> drive)
         : root_(std::move(root)), runner_(std::move(runner)), drive_(std::move(drive)) {}

@@ -1,5 +1,5 @@
-// The files that a data directory has open for writing, for `DeletedFiles`. It follows the
-// directory's own removals and renames, so a listed file without a link was deleted by another
+// The files that a data directory has open for writing, for Disk::find_deleted_files(). It follows
+// the directory's own removals and renames, so a listed file without a link was deleted by another
 // program. Thread-safe. Only find_deleted() makes system calls of its own.
 #pragma once
 
