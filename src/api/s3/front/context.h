@@ -44,6 +44,7 @@ struct Settings {
 };
 
 class AuditSink;
+class FreeSpace;
 class QueryService;
 class SiteService;
 class Trace;
@@ -75,7 +76,8 @@ struct Context {
     reconcile::LostBytes* lost_bytes = nullptr;  // null only in tests
     SiteService* site = nullptr;                 // for messages from a primary site; may be null
     Trace* trace = nullptr;                      // null: requests cannot be traced
-    bool is_of_website = false;  // its requests come through the listener for websites
+    bool is_of_website = false;       // its requests come through the listener for websites
+    FreeSpace* free_space = nullptr;  // of the whole cluster; null: it is not known
 
     // Returns the `via` field of log and audit records for a request to `api`.
     [[nodiscard]] std::string_view via(std::string_view api) const {
