@@ -105,6 +105,7 @@ class Device:
         self.counts = Counts()
         self.power = Power.ON
         self.off_at = 0.0
+        self.last_flush = 0  # the number of the last one that a failing disk completes
         self.cache: list[tuple[int, bytes, bytes]] = []  # not flushed: offset, before, after
         self.cached_at_cut = 0
         self.unreadable: set[tuple[int, int]] = set()  # begin, end
@@ -150,10 +151,11 @@ class Device:
     def count(self) -> None:
         """Only asks for the answer."""
 
-    def cut(self) -> None:
+    def cut(self, more_flushes: int = 0, within_s: float = CUT_WITHIN_S) -> None:
         """Answered when the power is off."""
         self.power = Power.FAILING
-        self.off_at = time.monotonic() + CUT_WITHIN_S
+        self.last_flush = self.counts.flushes + more_flushes
+        self.off_at = time.monotonic() + within_s
 
     def ghost(self) -> None:
         self.power = Power.GHOST
@@ -253,7 +255,8 @@ class Server:
             self.device.write(offset, bytes(body[IO_IN.size :][:size]))
             return struct.pack("=I4x", size)
         if opcode == FSYNC:
-            if self.device.power is Power.FAILING:
+            is_due = self.device.counts.flushes >= self.device.last_flush
+            if self.device.power is Power.FAILING and is_due:
                 self.go_off()
             self.device.flush()
             return b""

@@ -41,7 +41,46 @@ def run(*words: object) -> str:
     return done.stdout.strip()
 
 
-class Disk:
+class DeviceFile:
+    """The process of a device in memory, which serves it as a file."""
+
+    def counts(self) -> disk_device.Counts:
+        return self.ask("count")
+
+    def serve(self, stack: contextlib.ExitStack, image: Path, mib: int) -> None:
+        image.touch()
+        self._server = stack.enter_context(
+            subprocess.Popen(
+                [sys.executable, disk_device.__file__, image, str(mib * MIB)],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                bufsize=0,
+                start_new_session=True,
+            )
+        )
+        self.counts()
+        stack.callback(run, "umount", "-l", image)
+
+    def power_on(self, dice: random.Random) -> None:
+        # A block is never torn, as on a disk with physical sectors of 4 KiB. XFS does not always
+        # mount again when one of its own is.
+        kept = dice.choice([(0, MIB), (0.5, MIB), (0.5, BLOCK), (0.95, BLOCK)])
+        self.ask("power_on", *kept, dice.getrandbits(32))
+
+    def tell(self, *command: object) -> None:
+        self._server.stdin.write(json.dumps(command).encode() + b"\n")
+
+    def hear(self) -> disk_device.Counts:
+        line = self._server.stdout.readline()
+        assert line, "the device has ended"
+        return disk_device.Counts(**json.loads(line))
+
+    def ask(self, *command: object) -> disk_device.Counts:
+        self.tell(*command)
+        return self.hear()
+
+
+class Disk(DeviceFile):
     """A context manager that mounts it at `path`. End its nodes before it ends."""
 
     def __init__(self, path: Path, kind: str = "ext4", mib: int = 512, options: str = "rw") -> None:
@@ -55,19 +94,8 @@ class Disk:
     def __enter__(self) -> Self:
         image = Path(f"{self.path}.image")
         self.path.mkdir()
-        image.touch()
         with contextlib.ExitStack() as stack:
-            self._server = stack.enter_context(
-                subprocess.Popen(
-                    [sys.executable, disk_device.__file__, image, str(self.mib * MIB)],
-                    stdin=subprocess.PIPE,
-                    stdout=subprocess.PIPE,
-                    bufsize=0,
-                    start_new_session=True,
-                )
-            )
-            self.counts()
-            stack.callback(run, "umount", "-l", image)
+            self.serve(stack, image, self.mib)
             self.device = run("losetup", "--find", "--show", "-b", self.sector, image)
             stack.callback(run, "losetup", "-d", self.device)
             self._queue = Path("/sys/block", Path(self.device).name, "queue")
@@ -81,9 +109,6 @@ class Disk:
 
     def __exit__(self, *_: object) -> None:
         self._stack.close()
-
-    def counts(self) -> disk_device.Counts:
-        return self._ask("count")
 
     def sync(self) -> None:
         run("sync", "-f", self.path)
@@ -109,12 +134,12 @@ class Disk:
             answer = fcntl.ioctl(file, FIBMAP, struct.pack("i", offset // BLOCK))
         (block,) = struct.unpack("i", answer)
         assert block != 0, f"nothing was written to {path} at {offset}"
-        self._ask("spoil", block * BLOCK, BLOCK)
+        self.ask("spoil", block * BLOCK, BLOCK)
         self.make_cold()
 
     def fail(self, reads: bool = True, writes: bool = True) -> None:
         """All of them give EIO."""
-        self._ask("fail", reads, writes)
+        self.ask("fail", reads, writes)
         self._is_dead = reads and writes
 
     @contextlib.contextmanager
@@ -135,7 +160,7 @@ class Disk:
     def lie(self) -> None:
         """It acknowledges flushes and ignores them: a cut drops all that is written from now on."""
         self.sync()
-        self._ask("lie")
+        self.ask("lie")
 
     def be_hard_disk(self, has_cache: bool = False) -> None:
         """8 ms for each seek and each flush, 150 MB/s, and a queue that sorts."""
@@ -143,24 +168,12 @@ class Disk:
         before = scheduler.read_text().partition("[")[2].partition("]")[0]
         scheduler.write_text("mq-deadline")
         self._stack.callback(scheduler.write_text, before)
-        self._ask("spin", has_cache)
+        self.ask("spin", has_cache)
 
     def mend(self) -> None:
         """Ends all faults and delays."""
-        self._ask("mend")
+        self.ask("mend")
         self._is_dead = False
-
-    def _tell(self, *command: object) -> None:
-        self._server.stdin.write(json.dumps(command).encode() + b"\n")
-
-    def _hear(self) -> disk_device.Counts:
-        line = self._server.stdout.readline()
-        assert line, "the device has ended"
-        return disk_device.Counts(**json.loads(line))
-
-    def _ask(self, *command: object) -> disk_device.Counts:
-        self._tell(*command)
-        return self._hear()
 
     def _mount(self) -> None:
         run("mount", "-t", self.kind, "-o", f"{self.options},nodiscard", self.device, self.path)
@@ -182,10 +195,7 @@ class Disk:
         if self._is_dead:
             return
         run("blockdev", "--flushbufs", self.device)
-        # A block is never torn, as on a disk with physical sectors of 4 KiB. XFS does not always
-        # mount again when one of its own is.
-        kept = dice.choice([(0, MIB), (0.5, MIB), (0.5, BLOCK), (0.95, BLOCK)])
-        self._ask("power_on", *kept, dice.getrandbits(32))
+        self.power_on(dice)
         self._mount()
 
 
@@ -195,14 +205,14 @@ def cut_power(disks: list[Disk], nodes: list[Node], dice: random.Random) -> None
     running = [node for node in nodes if node.is_running()]
     try:
         for disk in disks:
-            disk._tell("cut")
+            disk.tell("cut")
         for disk in disks:
-            disk._hear()
+            disk.hear()
         for node in running:
             node.signal(signal.SIGKILL)
     finally:
         for disk in disks:
-            disk._ask("ghost")
+            disk.ask("ghost")
     for node in running:
         node.wait_end()
     for disk in disks:
