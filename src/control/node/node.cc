@@ -606,6 +606,8 @@ cluster::NodeHooks NodeImpl::as_host() {
     host.health = [this] {
         proto::Health health = admin::own_health(backend_);
         health.set_room(room_.room());
+        health.set_boot_id(control_->clock.uptime().boot_id);
+        health.set_is_host_named(!saved_flags_.host().empty());
         return health;
     };
     host.gaps = [this] { return reconciler_->gaps(); };

@@ -20,7 +20,7 @@ hamster_module(cluster
         transport/address_hints.cc transport/link_watch.cc transport/links.cc transport/port.cc transport/roster.cc
         trust/root_keys.cc trust/sealed_file.cc trust/secret_file.cc trust/secret_spare.cc trust/secrets.cc
         trust/derived_secret.cc trust/trust.cc
-        voters/spread.cc voters/topology.cc voters/voter_policy.cc
+        voters/counted_hosts.cc voters/spread.cc voters/topology.cc voters/voter_policy.cc
     COLD . BUT "transport/|rollback/rollback_detector.cc|layout/durability.cc|layout/disk_(facts|roles)|layout/layout_facts|layout/layout_policy|layout/forecast"
     DEPS hamster_meta hamster_placement hamster_rpc hamster_objects)
 hamster_test(cluster
@@ -30,7 +30,7 @@ hamster_test(cluster
         layout/join_cost_test.cc layout/kept_shards_test.cc
         identity/epoch_test.cc identity/labels_test.cc membership/level_policy_test.cc
         membership/misconfig_detector_test.cc membership/divergence_policy_test.cc voters/topology_test.cc
-        voters/voter_policy_test.cc rollback/rollback_file_test.cc membership/stop_turns_test.cc
+        voters/counted_hosts_test.cc voters/voter_policy_test.cc rollback/rollback_file_test.cc membership/stop_turns_test.cc
         identity/copy_guard_test.cc membership/remaining_test.cc transport/address_hints_test.cc
         rotation/ca_policy_test.cc rotation/rotation_policy_test.cc trust/secret_file_test.cc trust/secrets_test.cc
         forming/forming_test.cc  # last: it sees found_trust(), which other tests have of their own

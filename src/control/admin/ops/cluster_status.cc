@@ -11,6 +11,7 @@
 #include "base/node_names.h"
 #include "cluster/cluster.h"
 #include "cluster/layout/kept_shards.h"
+#include "cluster/voters/counted_hosts.h"
 
 namespace hamster::admin {
 
@@ -224,9 +225,11 @@ Task<ClusterStatus> ask_for_cluster_status(const ClusterCall* node, cluster::Liv
                     .notes = notes_in(status),
                     .upgrade = releases_in(*cluster, status),
                     .missing_links = missing_links_in(status)};
+    const cluster::CountedHosts hosts(status);
     for (const auto& member : status.members()) {
         view.members.push_back(
             member_status(member, status.leader(), cluster->roster(), node->metadata));
+        view.members.back().host = hosts.of(member.node().host());
         if (member.node().leaving())
             view.members.back().needed = cluster::why_needed(status, member);
     }

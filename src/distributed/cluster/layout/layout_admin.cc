@@ -15,6 +15,7 @@
 #include "cluster/layout/disk_facts.h"
 #include "cluster/layout/kept_shards.h"
 #include "cluster/layout/layout_controller.h"
+#include "cluster/voters/counted_hosts.h"
 #include "objects/shape.h"
 #include "placement/profile.h"
 
@@ -71,7 +72,9 @@ LayoutStatus status_of(const LayoutRows& rows) {
     return status;
 }
 
-void add_tolerance(const LayoutRows& rows, const Facts& seen, ClusterStatus* status) {
+void add_tolerance(LayoutRows rows, const Facts& seen, ClusterStatus* status) {
+    const CountedHosts hosts(*status);
+    for (proto::Node& node : rows.nodes) node.set_host(hosts.of(node.host()));
     std::set<DiskId> up;
     for (const NodeFacts& node : seen.nodes) {
         if (!node.reachable && node.id != seen.leader) continue;

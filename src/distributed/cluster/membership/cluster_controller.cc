@@ -11,6 +11,7 @@
 #include "base/reason.h"
 #include "cluster/layout/disk_facts.h"
 #include "cluster/layout/kept_shards.h"
+#include "cluster/voters/counted_hosts.h"
 #include "cluster/voters/topology.h"
 
 namespace hamster::cluster {
@@ -395,6 +396,7 @@ Facts ClusterController::facts() const {
     facts.leader = core.leader();
     facts.change_pending = core.has_pending_membership();
     const std::uint64_t last = core.log().last().index.value;
+    std::vector<HostReport> reports;
     for (const auto& [id, node] : roster_->nodes()) {
         NodeFacts& fact = facts.nodes.emplace_back();
         fact.id = id;
@@ -412,9 +414,12 @@ Facts ClusterController::facts() const {
                                progress->second.ticks_since_seen <= kRespondingTicks);
         const auto seen = seen_.find(id);
         if (id == self_id_) {
-            record_health(node, host_.health(), &fact);
+            const proto::Health own = host_.health();
+            record_health(node, own, &fact);
+            reports.push_back(host_report(node, own));
         } else if (seen != seen_.end()) {
             record_health(node, seen->second.health, &fact);
+            reports.push_back(host_report(node, seen->second.health));
         } else {
             fill_disk_facts(node, {}, &fact);
         }
@@ -427,6 +432,8 @@ Facts ClusterController::facts() const {
                                progress->second.state == raft::Progress::State::kReplicate &&
                                progress->second.match.value + kCloseEntries >= last);
     }
+    const CountedHosts hosts(reports);
+    for (NodeFacts& fact : facts.nodes) fact.host = hosts.of(fact.host);
     return facts;
 }
 

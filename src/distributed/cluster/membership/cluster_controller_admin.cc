@@ -11,6 +11,7 @@
 #include "cluster/membership/cluster_controller.h"
 #include "cluster/membership/remaining.h"
 #include "cluster/rotation/rotation_policy.h"
+#include "cluster/voters/counted_hosts.h"
 #include "cluster/voters/topology.h"
 
 namespace hamster::cluster {
@@ -239,6 +240,7 @@ ClusterStatus ClusterController::members_here() const {
         }
         member.set_blobs(replica_->local_view().blobs_held(id).value_or(0));
     }
+    for (const std::string& note : CountedHosts(status).notes()) status.add_notes(note);
     const auto rotation = replica_->local_view().rotation();
     if (rotation && *rotation) add_rotation(**rotation, &status);
     return status;
@@ -333,11 +335,12 @@ Task<std::string> ClusterController::take_turn(std::set<NodeId> nodes) {
 // A live check: every node is asked now.
 Task<Result<std::string>> ClusterController::answer_can_stop(std::string payload) {
     if (!leads()) co_return std::unexpected(kNoLeader);
-    CO_TRY_ASSIGN(const auto request,
+    CO_TRY_ASSIGN(auto request,
                   parse<proto::CanStopRequest>(Result<std::string>(std::move(payload))));
     const base::Term term = replica_->driver().core().term();
     const runtime::Time settled_at = control_->clock.now() + kSettlesWithin;
     co_await ask_now(Whom::kAll);
+    request.set_host(CountedHosts(members_here()).of(request.host()));
     CO_TRY_ASSIGN(const Outage outage, outage_of(facts(), request));
     while (gate_.is_open() && control_->clock.now() < settled_at &&
            cluster::can_stop(facts(), outage)) {
