@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/ops/disks/disk_status.h"
 #include "base/log.h"
 #include "base/reason.h"
 #include "cluster/identity/copy_files.h"
@@ -196,6 +197,10 @@ void bring_disks(const Options& options, const base::NodeId& node, proto::Node* 
         self->set_last_disk_number(disk.number());
         *self->add_disks() = std::move(disk);
     }
+    const std::vector<admin::DiskStatus> brought = admin::disks_in_row(*self);
+    if (admin::unchecked_disks(brought).empty()) return;
+    for (const std::string& note : admin::shared_device_notes(brought))
+        LOG_WARN("disks", "{}", note);
 }
 
 }  // namespace

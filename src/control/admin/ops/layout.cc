@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "admin/declare.h"
+#include "admin/ops/disks/disk_status.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
 #include "cluster/layout/layout_controller.h"
@@ -48,13 +49,30 @@ std::uint32_t most_on_one_device(const MemberRows& members) {
     return most;
 }
 
+std::vector<std::string> unchecked_disks_of(const MemberRows& members) {
+    std::vector<std::string> all;
+    for (const auto& [id, node] : members) {
+        for (std::string& disk : unchecked_disks(disks_in_row(node)))
+            all.push_back(std::move(disk));
+    }
+    std::ranges::sort(all);
+    return all;
+}
+
+std::string checked_losses_text(const MemberRows& members, placement::Profile profile,
+                                std::string_view what) {
+    const bool is_assumed = profile.m > 0 && !unchecked_disks_of(members).empty();
+    return placement::losses_text(profile, what) +
+           (is_assumed ? " only if the unknown devices are separate, which was not checked" : "");
+}
+
 std::string survived_text(const MemberRows& members, placement::Profile profile) {
     if (const std::uint32_t most = most_on_one_device(members); most > 1) {
-        return placement::losses_text({profile.k, profile.m / most}, "device");
+        return checked_losses_text(members, {profile.k, profile.m / most}, "device");
     }
     const bool has_several =
         std::ranges::any_of(members, [](const auto& one) { return one.second.disks_size() > 1; });
-    return placement::losses_text(profile, has_several ? "disk" : "node");
+    return checked_losses_text(members, profile, has_several ? "disk" : "node");
 }
 
 ProfileInfo described(const MemberRows& members, placement::Profile profile,
@@ -100,7 +118,8 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
                                             .zones = status.tolerated_zones()},
                      .slots_moving = status.slots_moving(),
                      .degraded = status.is_degraded(),
-                     .hindrance = status.hindrance()};
+                     .hindrance = status.hindrance(),
+                     .unchecked_disks = unchecked_disks_of(members)};
     for (const auto& geometry : status.geometries()) {
         out.stored.push_back({.profile = placement::to_string({geometry.k(), geometry.m()}),
                               .blobs = geometry.blobs(),
@@ -111,8 +130,8 @@ LayoutStatus layout_status(const proto::ClusterStatus& cluster) {
         out.tolerates->disks = status.tolerated_disks();
     // The leader knows how many shards each device really gets.
     if (most_on_one_device(members) > 1 && cluster.durability().has_disks()) {
-        out.current.survives =
-            placement::losses_text({layout.k(), cluster.durability().disks().planned()}, "device");
+        out.current.survives = checked_losses_text(
+            members, {layout.k(), cluster.durability().disks().planned()}, "device");
     }
     if (!usable) return out;
     const meta::DiskMap disks(rows_in_order(members));

@@ -108,6 +108,7 @@ struct LayoutStatus {
     std::string hindrance{};
     std::vector<UnusedCapacity> unused{};
     std::optional<std::uint64_t> fits_bytes{};  // see free_space.h
+    std::vector<std::string> unchecked_disks{};
     Fields fields() {
         return {
             flattened(&current),
@@ -123,7 +124,10 @@ struct LayoutStatus {
             {"hindrance", &hindrance, "What the layout waits for. Empty: nothing."},
             {"unused", &unused, "Space that stays empty because the disks differ in size."},
             {"fits_bytes", &fits_bytes,
-             "How much more fits, of large objects: after parity, until the first disk is full."}};
+             "How much more fits, of large objects: after parity, until the first disk is full."},
+            {"unchecked_disks", &unchecked_disks,
+             "Disks whose device is unknown. The figures for disks assume that they share none "
+             "with others."}};
     }
 };
 LayoutStatus layout_status(const proto::ClusterStatus& cluster);

@@ -1,6 +1,7 @@
 #include "admin/ops/members.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -10,6 +11,7 @@
 
 #include "admin/declare.h"
 #include "admin/dispatch.h"
+#include "admin/ops/disks/disk_status.h"
 #include "base/encoding.h"
 #include "cluster/cluster.h"
 #include "cluster/membership/level_policy.h"
@@ -35,6 +37,20 @@ Result<base::NodeId> member_named(const cluster::Cluster& cluster, const std::st
     std::string names;
     for (const auto& [known, node] : cluster.roster().nodes()) names += " " + node.name();
     return fail(Code::kNotFound, fmt::format("no member is called {}; there are:{}", name, names));
+}
+
+// A share that a remaining node uses as a disk may be served by the machine that stops.
+void add_unchecked_disks(const cluster::Roster& roster, StopVerdict* answer) {
+    std::set<std::string> disks;
+    for (const auto& [id, member] : roster.nodes()) {
+        if (std::ranges::contains(answer->nodes, member.name())) continue;
+        for (std::string& disk : unchecked_disks(disks_in_row(member)))
+            disks.insert(std::move(disk));
+    }
+    if (disks.empty()) return;
+    answer->not_checked +=
+        fmt::format("{}whether the unknown devices of {} depend on what stops",
+                    answer->not_checked.empty() ? "" : "; ", fmt::join(disks, ", "));
 }
 
 }  // namespace
@@ -97,6 +113,7 @@ Task<Result<StopVerdict>> can_stop_node(ClusterCall* node, StopRequest request) 
     std::ranges::sort(answer.nodes);
     const auto status = co_await node->cluster->controller().status();
     if (status) answer.upgrade = releases_in(*node->cluster, *status);
+    if (answer.can_stop) add_unchecked_disks(node->cluster->roster(), &answer);
     co_return answer;
 }
 

@@ -30,14 +30,20 @@ SurvivalRow survival_row(std::string name, admin::DomainDurability domain) {
             amount_text(domain.survives[2]), std::to_string(domain.planned)};
 }
 
-std::string survival_table(const admin::DurabilityCounts& counts, bool is_alone, bool has_zones) {
+std::string disks_label(const admin::LeaderView& cluster) {
+    const bool is_assumed = cluster.layout && !cluster.layout->unchecked_disks.empty();
+    return is_assumed ? "disks (not checked)" : "disks";
+}
+
+std::string survival_table(const admin::DurabilityCounts& counts, const std::string& disks,
+                           bool is_alone, bool has_zones) {
     std::vector<SurvivalRow> rows{
         {"SURVIVES THE LOSS OF", "NO MORE", "1 MORE", "2 OR MORE", "PLANNED"},
         survival_row("nodes", counts.nodes),
         survival_row("hosts", counts.hosts)};
     if (has_zones) rows.push_back(survival_row("zones", counts.zones));
     if (is_alone) rows.resize(1);
-    if (counts.disks) rows.insert(rows.begin() + 1, survival_row("disks", *counts.disks));
+    if (counts.disks) rows.insert(rows.begin() + 1, survival_row(disks, *counts.disks));
     std::array<std::size_t, kSurvivalColumns + 1> widths{};
     for (const SurvivalRow& row : rows) {
         for (std::size_t i = 0; i < widths.size(); ++i) {
@@ -61,8 +67,9 @@ std::string tolerance_text(const admin::LeaderView& cluster, bool has_zones) {
     const admin::Tolerance& tolerates = *cluster.layout->tolerates;
     return fmt::format(
         "Objects of the present profile survive the loss of so many more: {}nodes {}, hosts {}{}\n",
-        tolerates.disks ? fmt::format("disks {}, ", *tolerates.disks) : "", tolerates.nodes,
-        tolerates.hosts, has_zones ? fmt::format(", zones {}", tolerates.zones) : "");
+        tolerates.disks ? fmt::format("{} {}, ", disks_label(cluster), *tolerates.disks) : "",
+        tolerates.nodes, tolerates.hosts,
+        has_zones ? fmt::format(", zones {}", tolerates.zones) : "");
 }
 
 }  // namespace
@@ -80,7 +87,8 @@ std::string durability_text(const admin::LeaderView& cluster) {
                                : "");
     }
     const admin::DurabilityCounts& counts = *status.counts;
-    std::string out = has_one_disk ? "" : survival_table(counts, is_alone, has_zones);
+    std::string out =
+        has_one_disk ? "" : survival_table(counts, disks_label(cluster), is_alone, has_zones);
     if (counts.unreadable.objects > 0) {
         out += fmt::format("Cannot be read now: {}{}\n", counts.worst_case ? "up to " : "",
                            amount_text(counts.unreadable));

@@ -250,6 +250,22 @@ std::string shard_outlook_text(const DiskStatus& disk) {
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+std::vector<std::string> unchecked_disks(const std::vector<DiskStatus>& disks) {
+    std::vector<std::string> names;
+    for (const DiskStatus& disk : disks) {
+        const bool counts_as_separate = disk.same_device_as.size() + 1 < disks.size();
+        if (counts_as_separate && runtime::is_unresolved_device(disk.device))
+            names.push_back(disk.disk);
+    }
+    return names;
+}
+
+std::vector<DiskStatus> disks_in_row(const proto::Node& node) {
+    proto::ClusterStatus::Member member;
+    *member.mutable_node() = node;
+    return disk_statuses(member);
+}
+
 std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks) {
     std::vector<std::string> notes;
     std::vector<std::string> told;
@@ -263,17 +279,17 @@ std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disk
                         disk.device.empty() ? "" : " (" + disk.device + ")",
                         are_all ? "protect against nothing" : "do not protect each other"));
     }
-    std::vector<std::string> unseen;
-    for (const DiskStatus& disk : disks) {
-        if (disk.device.starts_with(runtime::kUnresolvedPoolPrefix) &&
-            disk.same_device_as.size() + 1 < disks.size())
-            unseen.push_back(disk.disk);
-    }
-    if (!unseen.empty()) {
+    if (const std::vector<std::string> unchecked = unchecked_disks(disks); !unchecked.empty()) {
+        const bool has_zfs = std::ranges::any_of(disks, [](const DiskStatus& disk) {
+            return disk.device.starts_with(runtime::kUnresolvedPoolPrefix);
+        });
         notes.push_back(fmt::format(
-            "not checked: which devices ZFS uses for {}. What survives holds only if no pool "
-            "shares a device with another disk. Let the node read /run/udev, and restart it",
-            fmt::join(unseen, ", ")));
+            "not checked: which devices hold {}. What survives holds only if no two disks share a "
+            "device. {}",
+            fmt::join(unchecked, ", "),
+            has_zfs ? "For ZFS, let the node read /run/udev, and restart it"
+                    : "Give the node each drive's own mount, not a pool or a share, and let it "
+                      "read /sys"));
     }
     return notes;
 }

@@ -69,7 +69,9 @@ struct DiskStatus {
              "The name of the disk, such as `n1/d3`. A node never uses a number twice."},
             {"disk_id", &disk_id, "The id of the disk, in hex."},
             {"path", &path, "Its directory, as seen last. Empty: not known."},
-            {"device", &device, "Such as `/dev/sdc`, as seen last. Empty: not known."},
+            {"device", &device,
+             "Such as `/dev/sdc`, as seen last. Empty: not known. With `unknown:` or `zfs:` it "
+             "names only the file system."},
             {"serial", &serial, "The serial number of the device. Empty: not known."},
             {"model", &model, "The model of the device. Empty: not known."},
             {"rotational", &rotational, "The kernel takes it for a hard disk."},
@@ -160,6 +162,11 @@ std::string disk_location_text(const DiskStatus& disk);
 // Says what happens to the shards of a disk that is down or being drained. Empty if nothing is
 // known.
 std::string shard_outlook_text(const DiskStatus& disk);
+// Names those of a node's disks that count as separate from another one, although their device is
+// unknown. Whatever is said about the loss of disks rests on that assumption, and must say so.
+std::vector<std::string> unchecked_disks(const std::vector<DiskStatus>& disks);
+// Describes the disks of a node by its row alone.
+std::vector<DiskStatus> disks_in_row(const proto::Node& node);
 // Returns a note for each device that several of these disks share, and one if that is not known.
 std::vector<std::string> shared_device_notes(const std::vector<DiskStatus>& disks);
 

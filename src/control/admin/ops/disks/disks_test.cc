@@ -116,6 +116,22 @@ TEST_F(DisksOfAMember, APoolOnUnknownDevicesIsSaidToBeUnchecked) {
     EXPECT_TRUE(shared_device_notes(disks).empty());
 }
 
+TEST_F(DisksOfAMember, AProfilePromisesNothingUncheckedWithoutSayingSo) {
+    proto::ClusterStatus cluster;
+    cluster.mutable_layout()->mutable_layout()->set_k(2);
+    cluster.mutable_layout()->mutable_layout()->set_m(1);
+    proto::Node& node = *cluster.add_members()->mutable_node() = member.node();
+    for (const char* device : {"zfs:tank", "unknown:nfs4:server:/x"}) {
+        node.mutable_disks(1)->set_device(device);
+        const LayoutStatus layout = layout_status(cluster);
+        EXPECT_EQ(layout.unchecked_disks, std::vector<std::string>{"n1/d2"});
+        EXPECT_TRUE(layout.current.survives.value_or("").ends_with("not checked"));
+    }
+    for (proto::Disk& disk : *node.mutable_disks()) disk.set_shares_with(1);
+    EXPECT_TRUE(layout_status(cluster).unchecked_disks.empty());
+    EXPECT_EQ(layout_status(cluster).current.survives, "no device");
+}
+
 TEST_F(DisksOfAMember, AProfilePromisesNothingOnOneDevice) {
     proto::ClusterStatus cluster;
     cluster.mutable_layout()->mutable_layout()->set_k(2);

@@ -232,6 +232,12 @@ std::string file_system_of(const MountLine& mount) {
     return mount.type == "zfs" ? "zfs:" + zfs_pool_of(mount) : mount.number;
 }
 
+std::string unresolved_name_of(const MountLine& mount) {
+    if (mount.type == "zfs") return std::string(kUnresolvedPoolPrefix) + zfs_pool_of(mount);
+    return std::string(kUnresolvedDevicePrefix) +
+           (mount.type.empty() ? mount.number : mount.type + ":" + mount.source);
+}
+
 // Hypervisors and storage networks show independent volumes as namespaces of one controller.
 bool is_physical_nvme(const SystemPath& controller) {
     // The PCI vendors Microsoft, VMware, Google, Red Hat (QEMU), Amazon, Alibaba and VirtualBox.
@@ -276,9 +282,7 @@ Device device_of(const std::string& path, const std::string& number, const std::
     device.key = failure_key(mount, disks);
     device.is_system = device.key == failure_key(root, disks_under(root, top));
     device.file_system = file_system_of(mount);
-    device.name = printable_fact(mount.source);
-    if (mount.type == "zfs" && disks.empty())
-        device.name = printable_fact(std::string(kUnresolvedPoolPrefix) + zfs_pool_of(mount));
+    device.name = printable_fact(disks.empty() ? unresolved_name_of(mount) : mount.source);
     device.is_rotational = std::ranges::any_of(
         disks, [](const SystemPath& disk) { return read_fact(disk / "queue/rotational") == "1"; });
     if (disks.size() == 1) {

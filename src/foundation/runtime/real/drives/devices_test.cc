@@ -131,6 +131,20 @@ TEST_F(DeviceFacts, TheDisksOfAZfsPoolAreThoseThatUdevKnows) {
     EXPECT_EQ(of("/tank/a", "0:50").name, "tank/a");
 }
 
+TEST_F(DeviceFacts, WhatEndsOnNoDiskIsNamedAsUnresolved) {
+    EXPECT_EQ(of("/net", "0:60").name, "unknown:nfs4:server:/x");
+    put("proc/self/mountinfo",
+        "1 0 0:30 / / rw - overlay overlay rw\n"
+        "2 1 0:31 / /pool rw - fuse.mergerfs 1:2 rw\n"
+        "3 1 8:2 / /ntfs rw - fuseblk /dev/sda2 rw\n"
+        "4 1 8:99 / /hidden rw - ext4 /dev/sdz rw\n");
+    EXPECT_EQ(of("/data", "0:30").name, "unknown:overlay:overlay");
+    EXPECT_EQ(of("/pool/a", "0:31").name, "unknown:fuse.mergerfs:1:2");
+    EXPECT_EQ(of("/ntfs", "8:2").name, "/dev/sda");
+    EXPECT_EQ(of("/hidden", "8:99").name, "unknown:ext4:/dev/sdz");
+    EXPECT_EQ(device_of("/x", "8:1", top_.path() + "/none").name, "unknown:8:1");
+}
+
 TEST_F(DeviceFacts, ADeclaredMountThatIsMissingCoversWhatLiesBelowIt) {
     put("etc/fstab",
         "/dev/sda1 / ext4 defaults\n"
