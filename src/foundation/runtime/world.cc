@@ -27,10 +27,10 @@ void Random::fill(MutableBytes out) {
     }
 }
 
-Task<Result<std::string>> Disk::try_file_system() { co_return std::string(); }
+Task<Result<FileSystemTrial>> Disk::try_file_system() { co_return FileSystemTrial{}; }
 
-Task<Result<bool>> Disk::make_private(std::vector<std::string> names) {
-    (void)names;
+Task<Result<bool>> Disk::make_private(std::vector<std::string> patterns) {
+    (void)patterns;
     co_return false;
 }
 

@@ -140,6 +140,13 @@ struct Inode {
     bool is_foreign = false;         // its owner is neither the user of this process nor root
 };
 
+struct FileSystemTrial {
+    // What the file system cannot do, as words that follow "it". Empty if it has all that is
+    // needed.
+    std::string lacks;
+    bool is_shared_by_host = false;  // a Mac or another host shares it with this virtual machine
+};
+
 class DiskQuota;  // disk_quota.h
 class Drive;      // drives.h
 
@@ -187,13 +194,13 @@ class Disk {
 
     // The remaining calls do something only for one directory of a real file system.
 
-    // Tries what a node needs of the file system, in a temporary folder. Returns what is lacking,
-    // for people, or an empty string. Fails if that cannot be told, as on a full disk.
-    virtual Task<Result<std::string>> try_file_system();
-    // Takes all permissions of group and others from these entries of the top folder, and their
-    // permission to write from that folder itself. Returns whether it has changed anything. Fails
-    // with kDenied if one stays open to all users.
-    virtual Task<Result<bool>> make_private(std::vector<std::string> names);
+    // Tries what a node needs of the file system, in a temporary folder. Fails if that cannot be
+    // told, as on a full disk.
+    virtual Task<Result<FileSystemTrial>> try_file_system();
+    // Takes the permissions of group and others from the entries of the top folder that match one
+    // of the shell `patterns`, and closes that folder to writes by all users. Returns whether it
+    // has changed anything. Fails with kDenied if an entry stays open to all users.
+    virtual Task<Result<bool>> make_private(std::vector<std::string> patterns);
     // Detects that another program has deleted a file below `folders` that is open for writing.
     // Such a file still takes writes, but is lost when it is closed. So from then on, calls that
     // make something below its folder durable fail with kIo. Reads go on.
