@@ -163,6 +163,16 @@ Result<void> date_new_grants(const Txn& txn, const proto::Attributes& before,
     return {};
 }
 
+// Backup programs extend the locks of all the versions that they still need, at most once a day.
+// The interval leaves room for a daily job that starts early. Call it before date_change().
+bool is_routine_extension(const Txn& txn, const proto::Retention& before,
+                          const proto::Version& version) {
+    constexpr std::uint64_t kLeastIntervalMs = 20ULL * 3'600'000;
+    return version.retention().until_ms() > before.until_ms() &&
+           saturating_earlier_ms(txn.stamp_ms(), version.changed().retention_ms()) >=
+               kLeastIntervalMs;
+}
+
 // Records when the tags or a lock were changed. The date rises with each change, even within one
 // millisecond.
 Result<void> date_change(const Txn& txn, FeedRecord::Kind kind, const proto::Retention& before,
@@ -593,6 +603,7 @@ CommandResult change_version(Txn& txn, const NamedVersion& named, FeedRecord::Ki
         TRY(date_new_grants(txn, *attributes, &*version));
     }
     if (!counters->is_protected()) version->clear_past();
+    if (is_routine_extension(txn, retention, *version)) txn.note_routine_extension();
     TRY(date_change(txn, kind, retention, &*version));
     TRY(supersede_withheld(txn, *bucket, named.key, *version, kind));
     if (counters->has_replication() && named.is_passed_on && kind != FeedRecord::OBJECT_ACL) {

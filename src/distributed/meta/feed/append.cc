@@ -82,8 +82,14 @@ Result<void> complete(const Txn& txn, const proto::Command& command, FeedRecord*
 // A point-in-time restore and `hamster erase` have a record for each version. These do not count
 // against the feed's size limit, or cleaning up after an attack would push out the records of the
 // attack. They are trimmed with the records around them, and take less room than their versions.
-Result<bool> counts_against_limit(const Txn& txn, const proto::Command& command) {
-    if (!command.has_step_restore() && !command.delete_object().is_early()) return true;
+// Nor does a routine extension of a lock, because a backup program sends one for each version that
+// it keeps. Any access key can do that, so it counts on full disks (docs/adr/0142).
+Result<bool> counts_against_limit(const Txn& txn, const proto::Command& command,
+                                  const FeedRecord& record) {
+    const bool is_clean_up = command.has_step_restore() || command.delete_object().is_early();
+    const bool is_routine = record.kind() == FeedRecord::RETENTION && txn.has_routine_extension() &&
+                            command.room() == proto::ROOM_ENOUGH;
+    if (!is_clean_up && !is_routine) return true;
     const auto level = load_level(txn);
     if (!level && level.error().code != Code::kContradiction) return std::unexpected(level.error());
     return !level || *level < kKeepsRoomFrom;
@@ -175,7 +181,6 @@ Result<void> append_records(Txn& txn, const proto::Command& command) {
     TRY_ASSIGN(auto head, load_feed_head(txn));
     if (!head) return {};
     freeze_if_full(command, *head);
-    TRY_ASSIGN(const bool is_counted, counts_against_limit(txn, command));
     // Trim before appending, so that only rows of earlier commands are concerned. A PutTarget does
     // not trim, because the scan would not see its new target (a webhook or the audit export).
     const bool is_due = !command.has_put_target() && is_time_to_trim(txn, *head);
@@ -189,6 +194,7 @@ Result<void> append_records(Txn& txn, const proto::Command& command) {
         // whichever command comes first, and must not name that command's caller.
         const bool is_of_command = record.kind() != FeedRecord::RECOVERED;
         TRY(complete(txn, is_of_command ? command : proto::Command::default_instance(), &record));
+        TRY_ASSIGN(const bool is_counted, counts_against_limit(txn, command, record));
         TRY(append(txn, *head, &record, is_counted));
     }
     txn.put(system_row("feed"), *head);

@@ -124,6 +124,7 @@ void Txn::discard() {
     changes_.clear();
     ranges_.clear();
     records_.clear();
+    has_routine_extension_ = false;
 }
 
 void Txn::join() {
@@ -133,6 +134,7 @@ void Txn::join() {
     }
     changes_.clear();
     std::ranges::move(take_records(), std::back_inserter(whole_->records_));
+    whole_->has_routine_extension_ |= has_routine_extension_;
     if (contradictions_.count == 0) return;
     whole_->contradictions_.count += contradictions_.count;
     whole_->contradictions_.last = std::move(contradictions_.last);

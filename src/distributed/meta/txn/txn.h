@@ -97,6 +97,10 @@ class Txn {
     // Returns the record that was made last. There must be one.
     proto::FeedRecord& last_record();
     std::vector<proto::FeedRecord> take_records() { return std::exchange(records_, {}); }
+    // Notes that the command's RETENTION record is of a routine extension of a lock
+    // (docs/adr/0142). The note is kept or dropped with the other changes.
+    void note_routine_extension() { has_routine_extension_ = true; }
+    [[nodiscard]] bool has_routine_extension() const { return has_routine_extension_; }
 
     // All rows as earlier commands (not this transaction) left them.
     [[nodiscard]] Result<std::shared_ptr<const kv::Snapshot>> rows_before() const;
@@ -175,6 +179,7 @@ class Txn {
     mutable std::vector<Range> scanned_;  // what read_ lacks of these was not there
     std::vector<Range> ranges_;
     std::vector<proto::FeedRecord> records_;
+    bool has_routine_extension_ = false;
     SkippedContradictions contradictions_;
 };
 
