@@ -13,7 +13,7 @@ hamster_module(meta
         buckets/kept_versions.cc buckets/past_changes.cc buckets/protection.cc buckets/reverted_attributes.cc
         buckets/unverified_links.cc buckets/object_acl.cc buckets/quotas.cc buckets/recovery_hold.cc
         buckets/replication_queue.cc buckets/upload_watch.cc buckets/usage_counts.cc buckets/withheld_rows.cc
-        buckets/last_write.cc
+        buckets/last_write.cc buckets/lock_refusal.cc
         buckets/finished_uploads.cc buckets/key_checks.cc buckets/refusal_count.cc buckets/write_rules.cc
         counts/blob_census.cc counts/census_rows.cc counts/state_sum.cc
         feed/alerts.cc view/alerts.cc

@@ -8,6 +8,7 @@
 #include "meta/buckets/bypasses.h"
 #include "meta/buckets/key_versions.h"
 #include "meta/buckets/last_write.h"
+#include "meta/buckets/lock_refusal.h"
 #include "meta/buckets/quotas.h"
 #include "meta/buckets/recovery_hold.h"
 #include "meta/buckets/write_rules.h"
@@ -220,7 +221,7 @@ CommandResult apply_delete_object(Txn& txn, const proto::DeleteObject& command,
         return answer;
     }
     const bool bypasses = command.bypass_governance();
-    if (is_locked(*version, txn.lock_ms(), bypasses)) return refuse(Answer::OBJECT_LOCKED);
+    if (is_locked(*version, txn.lock_ms(), bypasses)) return refuse_locked(txn, *version);
     if (!version->delete_marker()) {
         // After a recovery to older metadata, a bucket with object lock is "held": it loses no
         // version.

@@ -9,6 +9,7 @@
 #include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/bypasses.h"
 #include "meta/buckets/key_versions.h"
+#include "meta/buckets/lock_refusal.h"
 #include "meta/buckets/past_changes.h"
 #include "meta/buckets/recovery_hold.h"
 #include "meta/buckets/write_rules.h"
@@ -118,9 +119,11 @@ CommandResult apply_put_retention(Txn& txn, const proto::PutRetention& command) 
     TRY_ASSIGN(const auto too_long, check_retention(txn, present.value_or(proto::BucketCounters()),
                                                     command.retention()));
     bool is_bypass = false;
+    std::uint64_t present_until_ms = 0;
     const auto change = [&](const proto::BucketCounters& counters,
                             proto::Version& version) -> std::optional<Answer> {
         if (!counters.has_lock()) return refuse(Answer::NO_OBJECT_LOCK);
+        present_until_ms = version.retention().until_ms();
         if (!may_retain(version, wanted, txn.lock_ms(), command.bypass_governance())) {
             return refuse(Answer::OBJECT_LOCKED);
         }
@@ -140,6 +143,7 @@ CommandResult apply_put_retention(Txn& txn, const proto::PutRetention& command) 
     };
     TRY_ASSIGN(auto answer, change_version(txn, version_named_by(command),
                                            proto::FeedRecord::RETENTION, change));
+    if (answer.status() == Answer::OBJECT_LOCKED) return refuse_retained(txn, present_until_ms);
     if (is_bypass && answer.status() == Answer::OK) {
         txn.last_record().set_bypassed_governance(true);
         TRY(record_bypass(txn, {*bucket, command.by(), command.key(), answer.version_id()}));

@@ -8,6 +8,7 @@
 #include "base/reached.h"
 #include "meta/buckets/bucket_rows.h"
 #include "meta/buckets/bypasses.h"
+#include "meta/buckets/lock_refusal.h"
 #include "meta/buckets/recovery_hold.h"
 #include "meta/buckets/write_rules.h"
 #include "meta/schema/held_buckets.h"
@@ -68,7 +69,7 @@ Result<std::optional<Answer>> check_same_name(const Txn& txn, const TransferTarg
     if (!name.is_zero() || !here->has_origin() || !comes_by_import(transfer_info)) {
         return refuse(Answer::VERSION_DIFFERS);
     }
-    if (is_locked(*here, txn.lock_ms(), false)) return refuse(Answer::OBJECT_LOCKED);
+    if (is_locked(*here, txn.lock_ms(), false)) return refuse_locked(txn, *here);
     // Neither a bucket that is "held" after a recovery to older metadata, nor an undo window (which
     // keeps versions for a point-in-time restore), may lose the version.
     TRY_ASSIGN(const bool is_kept, is_held(txn, at.counters));
