@@ -80,6 +80,19 @@ def look_with_short_paths(console: ConsolePage, name: str, home: Path) -> None:
     console.page.unroute_all(behavior="wait")
 
 
+def test_an_unknown_device_is_not_claimed(tmp_path: Path, mount: Mount, open_console: Open) -> None:
+    node = DiskNode(tmp_path, "n1", [mount(1), mount(2), str(tmp_path / "memory")])
+    node.flags = node.disk_flags
+    os.mkdir(node.paths[2])
+    in_memory = 'mount -t tmpfs -o size=2g,mode=700 none "$0" && exec "$@"'
+    node.prefix = ["unshare", "--mount", "sh", "-c", in_memory, node.paths[2]]
+    with node, console_of(node.found(), open_console) as console:
+        fill(node)
+        console.sign_in(at="health")
+        expect(verdict(console)).to_contain_text("only if n1/d3 shares no device with another disk")
+        expect(verdict(console).get_by_role("listitem")).to_have_text("1 disk not checked")
+
+
 def test_a_dead_disk_is_replaced(tmp_path: Path, mount: Mount, open_console: Open) -> None:
     node = DiskNode(tmp_path, "n1", [mount(number) for number in range(1, 5)])
     node.flags = node.disk_flags

@@ -15,6 +15,7 @@ from console_client import Console
 from console_page import DESKTOP, PICTURES
 from hamster_process import BINARY, environment
 from master_keys import allow_encrypt
+from own_kernel import after_boot, as_container
 from playwright.sync_api import expect
 
 from cluster import Cluster, Node, all_there, wait_for
@@ -86,12 +87,11 @@ def alone(cluster):
 
 
 def start_in_zones(cluster, size):
-    """Each node sees a host name of its own."""
+    """Each node sees a host name and a boot id of its own."""
     for number in range(size):
         token = cluster.any().token() if number else None
         node = cluster.new_node()
-        named = f'hostname store-{number + 1} && exec "$@"'
-        node.prefix = ["unshare", "--uts", "sh", "-c", named, "sh"]
+        node.prefix = [*after_boot(cluster.home), *as_container(f"store-{number + 1}")]
         node.flags = ["-zone", f"room-{'abc'[number % 3]}"]
         (node if token else node.init()).start(token=token)
     cluster.wait_profile({3: "2+1", 6: "4+2"}[size], limit_s=300)

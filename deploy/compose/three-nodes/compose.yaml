@@ -31,7 +31,7 @@ x-node: &node
     HAMSTER_SECRET_ACCESS_KEY: ${HAMSTER_SECRET_ACCESS_KEY:?put the output of `openssl rand -hex 20` into .env}
     HAMSTER_JOIN_SECRET: ${HAMSTER_JOIN_SECRET:?put the output of `openssl rand -hex 20` into .env}
     HAMSTER_PEERS: n1,n2,n3
-    # One machine has all three. Else the cluster would believe that it survives the loss of one.
+    # One machine has all three. Else each would take its own name for that of the machine.
     HAMSTER_HOST: compose
     HAMSTER_BUCKETS: ${HAMSTER_BUCKETS:-}
     HAMSTER_PUBLIC_URL: ${HAMSTER_PUBLIC_URL:-http://127.0.0.1:9000}

@@ -30,6 +30,8 @@ mkdir -p root/dist
 mount --bind -o ro {dist} root/dist
 """
 BOOT = """
+cat /proc/sys/kernel/random/uuid > root/run/boot_id  # or all machines would be one host
+mount --bind -o ro root/run/boot_id root/proc/sys/kernel/random/boot_id
 mount -t sysfs -o ro sysfs root/sys
 mount -t cgroup2 cgroup2 root/sys/fs/cgroup
 mkdir -p root/run/systemd/system

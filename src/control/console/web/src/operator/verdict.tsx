@@ -13,6 +13,7 @@ import {
   Table,
   type Tone,
   formatBytes,
+  formatList,
   visible,
 } from "../ui";
 import { allDisks } from "./disks/facts";
@@ -26,6 +27,8 @@ interface Survival extends DomainDurability {
   domain: (typeof DOMAINS)[number];
   /** So many more can be lost. While nothing is stored: for a new object. */
   losses: number;
+  /** The disks of which `losses` assumes that they are separate devices. */
+  unchecked: string[];
 }
 
 function survivalsOf(status: Status): Survival[] {
@@ -38,7 +41,9 @@ function survivalsOf(status: Status): Survival[] {
     if (!counts || !hasSeveral || (domain === "zones" && !hasZones)) return [];
     const weakest = counts.survives.findIndex((amount) => amount.objects > 0);
     const ofNew = Math.min(counts.planned, layout?.tolerates?.[domain] ?? counts.planned);
-    return [{ ...counts, domain, losses: weakest < 0 ? ofNew : weakest }];
+    const losses = weakest < 0 ? ofNew : weakest;
+    const unchecked = domain === "disks" && losses > 0 ? (layout?.unchecked_disks ?? []) : [];
+    return [{ ...counts, domain, losses, unchecked }];
   });
 }
 
@@ -69,10 +74,13 @@ function safetyText(status: Status, survivals: Survival[], isOld: boolean): stri
   const fatal = survivals.filter(({ losses }) => losses === 0);
   const yes = either.format(borne.map(({ domain, losses }) => t.operator.any[domain](losses)));
   const no = either.format(fatal.map(({ domain }) => t.operator.whole[domain]));
-  if (!smallest.survives.some((amount) => amount.objects > 0))
-    return t.operator.newSurvive(yes, no);
-  const isSafe = !isOld && status.verdict === "ok" && fatal.length === 0;
-  return isSafe ? t.operator.safe(yes) : t.operator.allSurvive(yes, no);
+  const isEmpty = !smallest.survives.some((amount) => amount.objects > 0);
+  const claim = isEmpty ? t.operator.newSurvive(yes, no) : t.operator.allSurvive(yes, no);
+  const { unchecked } = smallest;
+  if (unchecked.length > 0)
+    return t.disks.uncheckedClaim(claim, formatList(unchecked), unchecked.length);
+  const isSafe = !isEmpty && !isOld && status.verdict === "ok" && fatal.length === 0;
+  return isSafe ? t.operator.safe(yes) : claim;
 }
 
 /** The server lists the worst alarm first. */
@@ -102,12 +110,13 @@ function headOf(status: Status, isOld: boolean): [string, Tone, IconName] {
   }
 }
 
-function Losses({ survival: { domain, losses, planned } }: { survival: Survival }) {
-  const tone = losses < planned ? "warning" : losses > 0 ? "ok" : "neutral";
+function Losses({ survival: { domain, losses, planned, unchecked } }: { survival: Survival }) {
+  const tone = losses < planned ? "warning" : losses > 0 && !unchecked.length ? "ok" : "neutral";
   return (
     <li class={`tone-${tone}`}>
       <strong>{losses}</strong> <span>{t.operator.unit[domain](losses)}</span>{" "}
-      {losses < planned && <span class="muted small">{t.operator.plannedAre(planned)}</span>}
+      {losses < planned && <span class="muted small">{t.operator.plannedAre(planned)}</span>}{" "}
+      {unchecked.length > 0 && <span class="muted small">{t.disks.unchecked}</span>}
     </li>
   );
 }

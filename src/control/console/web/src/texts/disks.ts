@@ -99,6 +99,9 @@ export const disks = {
   tryAgainHint:
     "The node forgets the errors of this disk, and tries it now. Do this if you have repaired the cause, such as a cable. Do not do it for a disk that is dying: replace that one.",
   tryAgainTitle: (disk: string) => `Use ${disk} again?`,
+  unchecked: "not checked",
+  uncheckedClaim: (claim: string, disks: string, number: number) =>
+    `${claim} That holds only if ${disks} ${number === 1 ? "shares" : "share"} no device with another disk, which was not checked.`,
   unnamed:
     "The node remembers this disk. Add its path to `-disks` all the same, so that the settings name every disk.",
   unused: "Cannot be filled",
