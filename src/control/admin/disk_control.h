@@ -31,6 +31,8 @@ class DiskControl {
         // disk is healthy.
         std::string failure;
         std::string degraded;
+        // What their file systems lack, and which files stay open to all users. Empty: nothing.
+        std::string unfit;
     };
     // What the scrub has found in the files of the Raft log, the checkpoints and the secrets.
     struct FileDamage {

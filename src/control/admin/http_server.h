@@ -96,6 +96,7 @@ class HttpServer {
     std::unique_ptr<runtime::Listener> listener_;
     std::map<std::uint64_t, runtime::Stream*> open_;  // by order of arrival
     std::uint64_t accepted_ = 0;
+    std::optional<std::uint32_t> last_refused_user_;  // so that its retries do not flood the log
     bool stopping_ = false;
     runtime::Gate gate_;
 };

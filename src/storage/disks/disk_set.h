@@ -47,6 +47,7 @@ struct SetOptions {
     // several.
     bool may_make = false;
     bool allows_same_device = false;  // for a new store
+    bool is_for_development = false;  // a new disk may lie on any file system
     // Set by `hamster recover -lost-disks`: starts with the disks that are present, even without a
     // quorum of them. See may_be_stale().
     bool accepts_too_few = false;

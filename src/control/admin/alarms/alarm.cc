@@ -313,6 +313,12 @@ constexpr AlarmKind kAlarmKinds[] = {
      "Move the disk to a drive of its own with `hamster disk replace DISK PATH`. If you want it "
      "where it is, start the node with -same-device.",
      "docs/reference/alarms.md#disks_share_device", "DISK"},
+    {AlarmId::kDiskUnfit, "disk_unfit", kWarning,
+     "Other users of the machine may be able to read the keys and to change the data, or commands "
+     "do not reach the node.",
+     "If files belong to another user, give them to the node's user with `chown -R`. If the file "
+     "system lacks something, move the directory to ext4, XFS or btrfs, as the manual describes.",
+     "docs/reference/alarms.md#disk_unfit"},
     {AlarmId::kFastDirFailed,
      "fast_dir_failed",
      kWarning,

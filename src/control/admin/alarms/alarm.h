@@ -71,6 +71,7 @@ enum class AlarmId : std::uint8_t {
     kDiskNearlyFull,
     kDiskFullSoon,
     kDisksShareDevice,
+    kDiskUnfit,
     kFastDirFailed,
     kPathUnused,
     kClockDiffers,

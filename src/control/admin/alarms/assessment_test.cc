@@ -192,6 +192,7 @@ const Case kCasesOfNodes[] = {
      [](Scene& s, bool is) { s.here.contradictions = {.count = 2, .recent = is}; }},
     {"master_key_unused:n3", [](Scene& s, bool is) { s.other.set_clear_text(is ? "clear" : ""); }},
     {"master_key_missing:n3", [](Scene& s, bool is) { s.other.set_lacks_master_key(is); }},
+    {"disk_unfit:n3", [](Scene& s, bool is) { s.concerns().set_unfit_disks(is ? "/data" : ""); }},
     {"alert_failing:n3",
      [](Scene& s, bool is) { s.concerns().set_failing_alerts(is ? "ops" : ""); }},
     {"audit_stream_failing:n3",

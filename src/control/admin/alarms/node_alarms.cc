@@ -148,6 +148,7 @@ void NodeAlarmChecks::check_disk() const {
     if (!vitals_.disk_degraded.empty() && !member_.has_several_disks()) {
         raise(AlarmId::kDiskDying, "is degraded, because " + vitals_.disk_degraded);
     }
+    quote(AlarmId::kDiskUnfit, vitals_.unfit_disks);
     const auto found = [this](AlarmId id, std::uint64_t count, std::string_view what) {
         if (count > 0) raise(id, fmt::format("has found {}", base::count_text(count, what)));
     };

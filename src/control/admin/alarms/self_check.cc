@@ -112,6 +112,7 @@ void SelfCheck::check() {
     found_.set_contradictions(contradictions_text(met));
     found_.set_recovered_to(reported_recovery(*node_));
     found_.set_failing_alerts(node_->alerter->failing_names());
+    found_.set_unfit_disks(node_->disks->sums().unfit);
     found_.clear_stalled_jobs();
     for (const std::string& job : stalled_jobs(*node_->runner)) found_.add_stalled_jobs(job);
     const reconcile::ReconcileReport repair = node_->reconciler->report();

@@ -118,6 +118,7 @@ MemberVitals vitals_in(const proto::Health& health, std::uint64_t now_ms) {
     if (health.disk_full_in_s() > 0) out.disk_full_in_seconds = health.disk_full_in_s();
     out.stalled_jobs.assign(concerns.stalled_jobs().begin(), concerns.stalled_jobs().end());
     out.failing_alerts = concerns.failing_alerts();
+    out.unfit_disks = concerns.unfit_disks();
     fill_set_back(health.set_back(), &out);
     return out;
 }

@@ -105,6 +105,7 @@ struct MemberVitals {
     std::vector<std::string> parted_from{};  // members whose committed log diverges
     std::vector<std::string> stalled_jobs{};
     std::string failing_alerts{};
+    std::string unfit_disks{};
     Fields fields() {
         return {
             {"not_ready", &not_ready,
@@ -151,6 +152,8 @@ struct MemberVitals {
             {"set_back_found_at", &set_back_found_at, "When that was noticed."},
             {"parted_from", &parted_from, "Members that have committed other changes than it has."},
             {"stalled_jobs", &stalled_jobs, "Its jobs that make no progress."},
+            {"unfit_disks", &unfit_disks,
+             "What the file systems of its disks lack, and which files are open to all users."},
             {"failing_alerts", &failing_alerts,
              "The destinations of alerts that it has not reached for five minutes. Empty: none."}};
     }

@@ -22,6 +22,7 @@ struct DiskOptions {
     std::string fast_dir;  // for the metadata store and the indexes, on an SSD; empty: none
     // Whether two disks (directories) may lie on one device (the hardware below them).
     bool allows_same_device = false;
+    bool is_for_development = false;  // a new disk may lie on any file system
     // The I/O timeout. It is longer than a sleeping disk needs to spin up.
     runtime::Micros hangs_after = std::chrono::seconds(20);
     // The first delay before a disk that is out of use is retried. It grows with repeated failures.
