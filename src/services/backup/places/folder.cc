@@ -56,6 +56,12 @@ bool is_temporary_name(std::string_view name) {
     return name.substr(0, mark) == "config" || is_file_id(name.substr(0, mark));
 }
 
+// FAT renames a file in two steps, and a crash between them leaves it empty under its final name.
+// No file of a repository is empty, so such a file counts as absent.
+bool is_half_renamed(const runtime::Folder::Entry& entry) {
+    return entry.bytes == 0 && is_file_id(entry.name);
+}
+
 std::unexpected<Error> folder_failure(const std::string& folder, const Error& error) {
     const auto says = [&](Code code, std::string_view what, std::string_view advice) {
         return fail(code, fmt::format("{} {} ({}). {}", folder, what, error.context, advice));
@@ -201,6 +207,7 @@ Task<Result<std::vector<restic::FileInfo>>> FolderDestination::list(FileType typ
     std::vector<restic::FileInfo> files;
     for (auto& entry : std::move(entries).value_or(std::vector<runtime::Folder::Entry>())) {
         if (!is_file_id(entry.name) || !entry.name.starts_with(prefix)) continue;
+        if (is_half_renamed(entry)) continue;
         files.push_back({.name = std::move(entry.name), .bytes = entry.bytes});
     }
     // Some file systems list what they can no longer read as empty.
@@ -275,10 +282,17 @@ Task<void> FolderDestination::remove_leftovers(bool is_alone) {
     for (const std::string& directory : directories) {
         // Others write their locks even while this node has an exclusive one.
         const bool takes_all = is_alone && directory != "locks";
-        const auto names = co_await folder_->list(directory);
-        for (const std::string& name : names.value_or(std::vector<std::string>())) {
-            if (!is_temporary_name(name) || !(takes_all || name.ends_with(own_suffix_))) continue;
-            (void)co_await folder_->remove(fmt::format("{}/{}", directory, name));
+        const auto files = co_await folder_->list_files(directory);
+        for (const auto& file : files.value_or(std::vector<runtime::Folder::Entry>())) {
+            const std::string path = fmt::format("{}/{}", directory, file.name);
+            bool is_leftover =
+                is_temporary_name(file.name) && (takes_all || file.name.ends_with(own_suffix_));
+            if (is_half_renamed(file)) {
+                // A share may list an outdated size, but opening the file asks its server.
+                const auto first_byte = co_await folder_->read(path, 0, 1);
+                is_leftover = first_byte && first_byte->empty();
+            }
+            if (is_leftover) (void)co_await folder_->remove(path);
         }
     }
     co_await share_with_restic();

@@ -81,6 +81,17 @@ TEST_F(FolderOfBackup, RemovesTheTemporaryFilesOfOthersOnlyWhenItIsAlone) {
     EXPECT_TRUE(names_in("/mnt/usb/index").empty());
 }
 
+TEST_F(FolderOfBackup, TakesAnEmptyFileForTheLeftoverOfARename) {
+    write("/mnt/usb/index", id_of('a'), "");
+    write("/mnt/usb/index", id_of('b'), "whole");
+    write("/mnt/usb/index", ".keep", "");
+    const auto files = wait(place->list(FileType::kIndex, "")).value();
+    ASSERT_EQ(files.size(), 1U);
+    EXPECT_EQ(files[0].name, id_of('b'));
+    run(place->remove_leftovers(false));
+    EXPECT_THAT(names_in("/mnt/usb/index"), ElementsAre(".keep", id_of('b')));
+}
+
 TEST_F(FolderOfBackup, WritesNothingWhereNoRepositoryIs) {
     const runtime::sim::Volume& bare = machine.unmount("/mnt/usb");
     usb.die();

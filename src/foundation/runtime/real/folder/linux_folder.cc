@@ -1,9 +1,12 @@
 #include "runtime/real/folder/linux_folder.h"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <system_error>
 #include <utility>
 
@@ -25,6 +28,16 @@ constexpr std::size_t kFolderStepBytes = 2U << 20U;
 
 bool is_sync_unsupported(int error) {
     return error == EINVAL || error == ENOTSUP || error == ENOSYS;
+}
+
+// On these, syncing a directory does not complete a rename. FAT keeps the size and the first
+// cluster of a file in its entry, which a rename creates empty and only a sync of the file fills.
+// Linux's SMB client sends the server nothing for a directory.
+bool needs_file_sync_after_rename(const Fd& directory) {
+    struct statfs system{};
+    if (::fstatfs(directory.get(), &system) != 0) return false;
+    const auto type = static_cast<std::uint32_t>(system.f_type);
+    return type == MSDOS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC;
 }
 
 std::string directory_above(const std::string& name) {
@@ -82,6 +95,7 @@ struct FolderRoot {
     Result<std::vector<std::string>> list(const std::string& directory) const;
     Result<std::vector<Folder::Entry>> list_files(const std::string& directory) const;
     Result<void> sync_dir(const std::string& directory) const;
+    Result<void> rename(const std::string& from, const std::string& to) const;
     [[nodiscard]] bool share_directory(const std::string& directory) const;
     [[nodiscard]] bool share_model(const std::string& model) const;
 
@@ -157,6 +171,24 @@ Result<void> FolderRoot::sync_dir(const std::string& directory) const {
     const int error = opened ? errno : opened.error();
     if (opened && is_sync_unsupported(error)) return {};
     return failed(error, "sync directory " + directory, directory, R_OK | X_OK);
+}
+
+Result<void> FolderRoot::rename(const std::string& from, const std::string& to) const {
+    TRY(change("rename ", from,
+               [&](int at) { return ::renameat(at, from.c_str(), at, to.c_str()); }));
+    if (!needs_file_sync_after_rename(fd)) return {};
+    // The directory comes first, so a crash can leave an empty file. In the other order it could
+    // leave both names with the same clusters, and removing the old one would free those of the
+    // new.
+    TRY(sync_dir(directory_above(from)));
+    // SMB flushes only a file that is open for writing. A share may refuse that for a finished
+    // file, or while a virus scanner has it open. Then its server alone decides when to flush.
+    const auto file = open_inside(to, O_WRONLY | O_NOFOLLOW);
+    if (!file && (file.error() == EACCES || file.error() == EBUSY)) return {};
+    if (file && ::fsync(file->get()) == 0) return {};
+    const int error = file ? errno : file.error();
+    if (is_sync_unsupported(error)) return {};
+    return folder_error(error, "sync " + to);
 }
 
 bool FolderRoot::share_directory(const std::string& directory) const {
@@ -278,11 +310,7 @@ class LinuxFolder final : public Folder {
         });
     }
     Task<Result<void>> rename(std::string from, std::string to) override {
-        return run([root = root_, from, to] {
-            return root->change("rename ", from, [&](int at) {
-                return ::renameat(at, from.c_str(), at, to.c_str());
-            });
-        });
+        return run([root = root_, from, to] { return root->rename(from, to); });
     }
     Task<Result<void>> make_dir(std::string directory) override {
         return run([root = root_, directory] {
