@@ -340,6 +340,7 @@ S3Result<> Authenticator::complete(RequestHead& head, Address& address, Proof& p
                       "prefix. Please use AWS4-HMAC-SHA256: in boto3, create the client with "
                       "config=Config(signature_version='s3v4').");
     }
+    drop_blank_settings(head);
     TRY(plan_request(head, proof.signing, request.operation(), out.payload));
     if (has_signed_chunks(out.payload.mode)) {
         if (proof.signing.is_version_2 ||
@@ -521,6 +522,7 @@ runtime::Task<S3Result<Authenticated>> Authenticator::verify_form(RequestHead he
     }
     auto synthetic = head_of_form(head, fields);
     CO_TRY(synthetic);
+    drop_blank_settings(*synthetic);
     CO_TRY(check_headers(*synthetic, kPostObject));
 
     VerifiedRequest request;

@@ -147,6 +147,14 @@ S3Result<> check_header(const Header& header, const Operation& operation) {
 
 }  // namespace
 
+void drop_blank_settings(RequestHead& head) {
+    std::erase_if(head.headers, [](const Header& header) {
+        if (!header.value.empty()) return false;
+        const Rule rule = rule_of(header);
+        return rule == Rule::kAcl || rule == Rule::kGrant || header.name == "x-amz-storage-class";
+    });
+}
+
 S3Result<> check_headers(const RequestHead& head, const Operation& operation) {
     for (const Header& header : head.headers) {
         TRY(check_minio_header(header, head, operation));

@@ -10,6 +10,11 @@
 
 namespace hamster::s3 {
 
+// Removes an ACL, a grant or a storage class whose value is empty, as programs send it when their
+// setting is blank. Call it after the signature is checked, and before anything else reads them. An
+// empty condition stays, because ignoring it could overwrite what the client meant to keep.
+void drop_blank_settings(RequestHead& head);
+
 // Rejects a request that has a header of the first kind which `operation` does not implement.
 S3Result<> check_headers(const RequestHead& head, const Operation& operation);
 
