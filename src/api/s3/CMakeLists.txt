@@ -10,7 +10,7 @@ hamster_module(s3
         front/access_log.cc front/address.cc front/admission.cc front/node_limits.cc front/amz_headers.cc
         front/body_verifier.cc front/bucket_name.cc front/bucket_traffic.cc front/change_log.cc front/cors.cc
         front/cross_origin.cc front/digest_lane.cc front/forwarded.cc front/operations.cc
-        front/query.cc
+        front/host_advice.cc front/query.cc
         front/query_headers.cc front/request.cc front/request_metrics.cc front/route.cc front/server.cc
         front/connection_limiter.cc front/session.cc front/session_endless.cc front/session_endpoint.cc
         minio/advice.cc minio/extensions.cc minio/first_slash.cc minio/routes.cc minio/usable_buckets.cc

@@ -56,6 +56,10 @@ struct ServerOptions {
 inline constexpr std::size_t kWritePiece = 256 * 1024;  // bytes
 // An unread body of up to this size is discarded, so that the connection can be kept.
 inline constexpr std::uint64_t kMaxDrainBytes = 64 * 1024;
+// The same after PreconditionFailed. Proxmox Backup Server learns by that answer that a chunk of up
+// to 16 MiB is stored already, and does so for most chunks. It sends the body unasked, so closing
+// would save little of the transfer, and cost a handshake and a slow start.
+inline constexpr std::uint64_t kMaxDrainAfterPrecondition = std::uint64_t{20} << 20U;
 // How much of a rejected upload is discarded behind Traefik, which holds the response back until
 // the body is sent. It exceeds the part size of common clients.
 inline constexpr std::uint64_t kMaxDrainBehindTraefik = std::uint64_t{64} << 20U;

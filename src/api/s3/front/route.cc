@@ -7,6 +7,7 @@
 #include "base/ascii_case.h"
 #include "base/encoding.h"
 #include "s3/auth/sigv2.h"
+#include "s3/front/host_advice.h"
 #include "s3/front/operations.h"
 #include "s3/front/query_headers.h"
 #include "s3/minio/extensions.h"
@@ -47,22 +48,10 @@ S3Error not_offered(std::string_view parameter) {
             {}};
 }
 
-// What Host would be without the bucket in front of it; empty when it can have none.
-std::string_view parent_of_host(std::string_view host) {
-    host = host.substr(0, host.rfind(':'));
-    const std::size_t dot = host.find('.');
-    const bool is_name = dot != std::string_view::npos &&
-                         std::ranges::any_of(host, [](char c) { return c >= 'a' && c <= 'z'; });
-    return is_name ? host.substr(dot + 1) : std::string_view();
-}
-
 // Clients put the bucket into the host name when they can. Taken for a path-style request it would
 // be about another bucket.
-S3Error misplaced_bucket(const RequestHead& head, std::string message) {
-    const std::string_view parent = parent_of_host(head.header("host").value_or(""));
-    message += " If the bucket is in the host name, start the server with -domain";
-    message += parent.empty() ? " and the name that comes after it" : " " + std::string(parent);
-    return {ErrorCode::kInvalidRequest, message + ", or have the client use path style.", {}, {}};
+S3Error misplaced_bucket(const RequestHead& head, const std::string& message) {
+    return {ErrorCode::kInvalidRequest, message + advice_on_path_style(head), {}, {}};
 }
 
 S3Error not_allowed(const RequestHead& head) {

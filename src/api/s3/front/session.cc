@@ -12,6 +12,7 @@
 #include "s3/front/address.h"
 #include "s3/front/cross_origin.h"
 #include "s3/front/forwarded.h"
+#include "s3/front/host_advice.h"
 #include "s3/front/operations.h"
 #include "s3/front/route.h"
 #include "s3/minio/first_slash.h"
@@ -59,23 +60,16 @@ bool needs_measuring(const RequestHead& head) {
     return head.chunked && !ignores_body(head) && !head.header("x-amz-decoded-content-length");
 }
 
-// Returns the hint for a bucket in the host name that does not exist, or has an invalid name.
-std::string advice_on_bucket_host(const RequestHead& head, const Settings& settings) {
-    const std::string_view host = head.header("host").value_or("");
-    return fmt::format(
-        " Its name is taken from the host. If clients put the bucket in the path there, start the "
-        "server with -public-url {}://{} (MINIO_SERVER_URL), or with -domain {}.",
-        is_encrypted(head, settings.proxies) ? "https" : "http", host, domain_of(host));
-}
-
 S3Result<Address> address_or_advice(const RequestHead& head, const Settings& settings) {
     auto address = parse_address(head, settings.domain, settings.public_host);
-    if (!address && address.error().code == ErrorCode::kInvalidBucketName &&
-        !bucket_of_host(head, settings.domain, settings.public_host).empty()) {
-        address.error().message = std::string(row_of(address.error().code).message) +
-                                  advice_on_bucket_host(head, settings);
-    }
+    if (!address) advise_on_style(head, settings, Level::kService, &address.error());
     return address;
+}
+
+// Returns how much of an unread body is discarded in order to keep the connection.
+std::uint64_t drain_limit_after(const Reply& reply) {
+    const bool is_routine = reply.error_code == row_of(ErrorCode::kPreconditionFailed).name;
+    return is_routine ? kMaxDrainAfterPrecondition : kMaxDrainBytes;
 }
 
 void trace_for_minio(const RequestHead& head, TraceEntry* entry) {
@@ -216,8 +210,6 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
                                       : perform(&exchange, head, &http);
     S3Result<Reply> result = co_await std::move(performing);
     const bool is_there = result || result.error().code != ErrorCode::kNoSuchBucket;
-    if (!is_there && !exchange.host_advice.empty())
-        result.error().message = "The specified bucket does not exist." + exchange.host_advice;
     if (!result) result = reply_to(exchange, result.error());
     Reply& reply = *result;
     // Clients that signed for another region correct themselves by this header.
@@ -233,8 +225,9 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
         (void)co_await drain(&http, kMaxDrainBehindTraefik);
     // A short unread body can be skipped. After one that the client still holds back, or that broke
     // off, it is unknown where the next request begins.
+    const std::uint64_t drain_limit = drain_limit_after(reply);
     const bool must_close = http.is_broken() || http.awaits_continue() ||
-                            (!http.is_done() && http.bytes_left() > kMaxDrainBytes);
+                            (!http.is_done() && http.bytes_left() > drain_limit);
     // HTTP/1.0 has no chunks.
     const bool lacks_length = reply.stream_length == kUnknownLength && exchange.http_minor == 0;
     const bool close = !exchange.keep_alive || stopping_ || must_close || lacks_length ||
@@ -262,7 +255,6 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
     connection_slot_->end_work(world().clock.now());
     in_flight.add(-1);
     account(exchange, usable, http.bytes_read());
-    largest_body_ = std::max(largest_body_, http.bytes_read());
     if (!usable) co_return false;
     if (close) {
         if (!http.is_done() || !received_.empty()) {
@@ -272,7 +264,8 @@ runtime::Task<bool> Session::serve(RequestHead* head) {
         }
         co_return false;
     }
-    if (!http.is_done()) usable = co_await drain(&http, kMaxDrainBytes);
+    if (!http.is_done()) usable = co_await drain(&http, drain_limit);
+    largest_body_ = std::max(largest_body_, http.bytes_read());
     co_return usable;
 }
 
@@ -338,10 +331,10 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
     exchange->bucket = address.bucket;
     if (exchange->log) exchange->log->record_address(address);
     if (exchange->trace) exchange->trace->record_address(*head, address);
-    if (address.is_in_host) exchange->host_advice = advice_on_bucket_host(*head, settings);
     exchange->cors = parse_cors_request(*head);
     if (head->method == "OPTIONS" && (!address.bucket.empty() || !exchange->cors.method.empty())) {
         auto reply = co_await answer_preflight(frontend_->context, address, exchange->cors);
+        if (!reply) advise_on_style(*head, settings, address.level, &reply.error());
         co_return reply;
     }
     if (address.level == Level::kService && frontend_->context->queries != nullptr &&
@@ -369,9 +362,13 @@ runtime::Task<S3Result<Reply>> Session::perform(Exchange* exchange, RequestHead*
         }
     }
     if (is_from_browser && !verified) explain_to_browser(verified.error());
+    if (!verified) advise_on_style(*head, settings, address.level, &verified.error());
     CO_TRY(verified);
     auto reply = co_await run_handler(exchange, verified->get(), http);
     if (is_from_browser && !reply) explain_to_browser(reply.error());
+    // The verified request has taken the head.
+    if (!reply)
+        advise_on_style((*verified)->request.head(), settings, address.level, &reply.error());
     co_return reply;
 }
 
@@ -441,6 +438,9 @@ runtime::Task<S3Result<Reply>> Session::perform_form(Exchange* exchange, Request
     }
     CO_TRY(verified);
     auto reply = co_await run_handler(exchange, &*verified, &form);
+    if (!reply)
+        advise_on_style(verified->request.head(), *frontend_->context->settings, Level::kBucket,
+                        &reply.error());
     co_return reply;
 }
 
@@ -649,7 +649,7 @@ runtime::Task<bool> Session::send_chunks(Exchange* exchange, Reply* reply, bool 
 }
 
 runtime::Task<bool> Session::drain(HttpBody* http, std::uint64_t most_bytes) {
-    std::array<std::byte, 4096> sink;
+    std::vector<std::byte> sink(std::min<std::uint64_t>(http->bytes_left(), kMaxDrainBytes));
     for (std::uint64_t taken = 0; !http->is_done() && taken <= most_bytes;) {
         auto n = co_await http->read_some(sink);
         if (!n) co_return false;

@@ -46,7 +46,6 @@ class Session {
         bool ends_by_close = false;            // the response ends by closing, without a length
         const Operation* operation = nullptr;  // null until it is known
         std::string bucket;                    // that the URL names; empty: none
-        std::string host_advice;               // an error hint, if the bucket came from Host
         CorsRequest cors;
         std::string query;            // the operation's name, if it is a request to IAM or STS
         bool is_of_endpoint = false;  // an endpoint served it itself: it is no S3 request
