@@ -41,7 +41,7 @@ hamster_module(s3
         ops/object/delete_objects.cc ops/object/get_object.cc ops/object/get_object_acl.cc
         ops/object/get_object_attributes.cc ops/object/get_object_tagging.cc ops/object/head_object.cc
         ops/object/object_lock.cc ops/object/post_object.cc ops/object/put_object.cc
-        ops/object/put_object_tagging.cc ops/object/read_object.cc
+        ops/object/put_object_tagging.cc ops/object/read_object.cc ops/object/sosapi.cc
         trace/entry.cc trace/reason.cc trace/trace.cc
         website/serve.cc website/browser_request.cc
         wire/aws_chunked_source.cc wire/aws_chunks.cc wire/checksum_names.cc wire/error.cc wire/form_fields.cc

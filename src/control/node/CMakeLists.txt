@@ -1,6 +1,6 @@
 hamster_module(node
     SOURCES
-        addresses.cc set_aside.cc console_server.cc data_dir.cc initial_buckets.cc bucket_folders.cc cluster_formation.cc front.cc hold.cc init.cc
+        addresses.cc set_aside.cc console_server.cc data_dir.cc initial_buckets.cc bucket_folders.cc cluster_formation.cc free_space_cache.cc front.cc hold.cc init.cc
         level_promise.cc node.cc recover.cc space_reserve.cc root_marks.cc root_sessions.cc saved_flags.cc sealing.cc sizes.cc stop_check.cc
         failed_disk.cc lost_vote.cc spares.cc transfer_jobs.cc upkeep.cc version.cc startup_wait.cc service.cc
         disks/disk_supervisor.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc

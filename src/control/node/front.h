@@ -34,7 +34,7 @@ class Front {
           const admin::Identities* identities, iam::Fetch fetch, const s3::ServerOptions& options,
           const console::SharedState* console_state, mcadmin::Shared* mc_admin);
 
-    // Call these four before open(). What they are given must outlive the front end.
+    // Call these five before open(). What they are given must outlive the front end.
     void audit_to(s3::AuditSink* sink) { context_.audit = sink; }
     // Makes it serve the messages of the first site (the cluster that takes writes) when this
     // cluster is that site's replica. `transfers` is what imports and replication share.
@@ -42,6 +42,7 @@ class Front {
     void trace_to(s3::Trace* trace) { context_.trace = trace; }
     // `lost_bytes` restores the data of versions that have too few shards left.
     void repair_with(reconcile::LostBytes* lost_bytes) { context_.lost_bytes = lost_bytes; }
+    void report_space_from(s3::FreeSpace* free_space) { context_.free_space = free_space; }
 
     // Binds the address. Connections wait until serve().
     runtime::Task<Result<void>> open(std::string address, runtime::TlsServer* tls);

@@ -81,6 +81,7 @@ std::unique_ptr<Front> Fronts::make_front(runtime::World* world, const s3::Serve
         front->serve_first_site(*parts_.transfers);
     front->trace_to(parts_.trace);
     front->repair_with(parts_.lost_bytes);
+    front->report_space_from(parts_.free_space);
     return front;
 }
 

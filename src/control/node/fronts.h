@@ -30,6 +30,7 @@ class Fronts {
         const transfer::Context* transfers;
         s3::Trace* trace;
         reconcile::LostBytes* lost_bytes;
+        s3::FreeSpace* free_space;
         std::shared_ptr<s3::NodeLimits> limits;
         decltype(s3::ServerOptions::may_stop) may_stop;
     };

@@ -37,6 +37,7 @@
 #include "node/disks/room_keeper.h"
 #include "node/disks/shard_space.h"
 #include "node/failed_disk.h"
+#include "node/free_space_cache.h"
 #include "node/fronts.h"
 #include "node/history/histories.h"
 #include "node/initial_buckets.h"
@@ -217,6 +218,7 @@ class NodeImpl final : public Node {
     admin::Alerter alerter_{&backend_, options_.alert_channels != nullptr ? options_.alert_channels
                                                                           : &own_alert_channels_};
     StopCheck stop_check_{&backend_};
+    FreeSpaceCache free_space_{&backend_};
     RootSessions root_sessions_{&backend_};
     DeclarationApplier declarations_{&backend_, &options_};
     cluster::CopyGuard copy_guard_{control_};
@@ -731,6 +733,7 @@ Fronts::Parts NodeImpl::parts_for_fronts() {
             .transfers = &transfers_->context_for_admin(),
             .trace = &trace_,
             .lost_bytes = reconciler_->lost_bytes(),
+            .free_space = &free_space_,
             .limits = limits_,
             .may_stop = [this] { return stop_check_.may_stop(); }};
 }

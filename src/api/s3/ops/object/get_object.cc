@@ -6,6 +6,7 @@
 #include "s3/ops/encryption.h"
 #include "s3/ops/expiry_headers.h"
 #include "s3/ops/object/read_object.h"
+#include "s3/ops/object/sosapi.h"
 #include "s3/ops/version_ids.h"
 
 namespace hamster::s3::ops {
@@ -14,6 +15,10 @@ runtime::Task<S3Result<Reply>> get_object(Context* context, const VerifiedReques
                                           RequestBody* body) {
     CO_TRY_ASSIGN(const auto wanted, requested_version(request->head()));
     CO_TRY_ASSIGN(const BucketAccess& access, co_await open_bucket(context, request));
+    if (reads_sosapi_document(access)) [[unlikely]] {
+        auto document = co_await read_sosapi_document(&access);
+        co_return document;
+    }
     // An outline is the version's main record (its head), whose parts are loaded on demand.
     CO_TRY_ASSIGN(auto&& outline, find_outline(access, request->key(), wanted));
     const proto::Version& version = outline.head();
