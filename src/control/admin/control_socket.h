@@ -2,8 +2,8 @@
 // local node. It serves the admin operations (operation.h) as JSON over HTTP, and also /healthz and
 // /readyz for `hamster health`.
 //
-// The socket is a Unix socket in the data directory that only its owner can open (mode 0600). That
-// is its whole authentication: its clients have every permission. Each change is logged with its
+// The socket is a Unix socket in the data directory with mode 0600, and `HttpServer` serves only
+// root and the node's own user there. These have every permission. Each change is logged with its
 // caller (change_log.h). Runs on the control event loop.
 #pragma once
 

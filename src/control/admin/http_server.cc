@@ -65,6 +65,15 @@ HttpResponse unread_request(int status, std::string text) {
     return failure_response(status, {std::string(base::to_string(code)), std::move(text)});
 }
 
+HttpResponse refusal_of_stranger(const runtime::LocalProcess& peer) {
+    return failure_response(
+        403, {std::string(base::to_string(Code::kDenied)),
+              fmt::format("only root and the user that the node runs as may give it commands, and "
+                          "it sees this one as user {}. Run the command with sudo. If the node "
+                          "runs in a container, run the command in that container",
+                          peer.user.name)});
+}
+
 // Appends what arrives to `buffer`; false at the end of the stream.
 Task<Result<bool>> read_more(runtime::Stream* stream, std::string* buffer) {
     constexpr std::size_t kReadBytes = 8192;
@@ -159,6 +168,12 @@ Task<HttpResponse> HttpServer::answer_to(runtime::Stream* stream, RequestState* 
             co_return unread_request(status >= 400 ? status : 400, "malformed request");
         }
         head = std::move(*parsed);
+    }
+    // The mode of a Unix socket is no guard on a file system that keeps none, or after a chmod.
+    if (const auto peer = stream->local_peer(); peer && !peer->is_root_or_own_user) {
+        if (std::exchange(last_refused_user_, peer->user.uid) != peer->user.uid)
+            LOG_WARN("admin", "the control socket has refused user {}", peer->user.name);
+        co_return refusal_of_stranger(*peer);
     }
     if (handler_->hands_off(head->head.raw_path)) {
         asked->passed_on = std::move(buffer);

@@ -1,6 +1,5 @@
 #include "cli/backup_reader.h"
 
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -8,6 +7,7 @@
 
 #include "backup/places/folder.h"
 #include "cli/control_client.h"
+#include "runtime/real/unix_socket.h"
 
 namespace hamster::cli {
 
@@ -30,14 +30,17 @@ BackupReader::BackupReader(const Args& args, const std::string& place) {
     if (::geteuid() != 0 || args.endpoint != nullptr || !place.starts_with('/')) return;
     const std::string address = address_of_node(args.at("data-dir"));
     const std::string socket = address.substr(address.find(':') + 1);
-    struct stat node{};
-    if (::lstat(socket.c_str(), &node) != 0 || node.st_uid == 0) return;
+    // The owner of the socket's file may be an invention of the file system.
+    const auto connected = runtime::real::connect_unix(socket);
+    if (!connected) return;
+    const std::uint32_t user = runtime::real::peer_of_unix_socket(connected->get()).user.uid;
+    if (user == 0) return;
     std::error_code error;
     const std::filesystem::path resolved = std::filesystem::canonical(place, error);
     if (error || !may_be_repository(resolved)) return;
     reader_ = runtime::real::FolderReader::start({.folder = place,
                                                   .resolved = resolved.string(),
-                                                  .user = node.st_uid,
+                                                  .user = user,
                                                   .allows = backup::places::is_path_in_repository});
 }
 

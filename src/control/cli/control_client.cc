@@ -26,6 +26,7 @@
 #include "http/client.h"
 #include "node/data_dir.h"
 #include "runtime/real/loops.h"
+#include "runtime/real/unix_socket.h"
 
 namespace hamster::cli {
 
@@ -126,6 +127,15 @@ Error why_not_running(const std::string& data_dir) {
         return {Code::kUnavailable, fmt::format("there is no directory {}: is -data-dir right, and "
                                                 "its disk mounted?",
                                                 data_dir)};
+    }
+    if (runtime::real::has_placeholder_for_socket(
+            fmt::format("{}/{}", data_dir, node::kControlSocket))) {
+        return {Code::kUnavailable,
+                fmt::format("commands cannot reach a node on {}: at its last start, it found that "
+                            "the file system holds no socket. Stop the node, copy the directory "
+                            "with `cp -a` to ext4, XFS or btrfs, and start the node there. Until "
+                            "then, most commands work with -endpoint",
+                            data_dir)};
     }
     return {Code::kUnavailable,
             fmt::format("no node is running on {0}, or it is still starting. To start it: "

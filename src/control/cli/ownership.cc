@@ -28,6 +28,7 @@
 #include "runtime/real/descriptors.h"
 #include "runtime/real/ignored_names.h"
 #include "runtime/real/local_process.h"
+#include "runtime/real/unix_socket.h"
 
 namespace hamster::cli {
 
@@ -350,7 +351,11 @@ Result<ReadableFile> read_key_files_as_owner(const std::string& data_dir,
 
 Result<void> check_access(const std::string& data_dir) {
     const std::string socket = data_dir + "/" + std::string(node::kControlSocket);
-    if (!is_refused(socket, W_OK)) return {};
+    if (!is_refused(socket, W_OK)) {
+        const auto connected = runtime::real::connect_unix(socket);
+        if (connected || connected.error().code != Code::kPrecondition) return {};
+        return fail(Code::kDenied, connected.error().context);
+    }
     const std::string self = user_name(::geteuid());
     const auto owner = owner_of(data_dir);
     if (!owner) {

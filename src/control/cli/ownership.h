@@ -44,7 +44,8 @@ Result<ReadableFile> read_as_owner(const std::string& data_dir, const std::strin
 Result<ReadableFile> read_key_files_as_owner(const std::string& data_dir,
                                              const std::string& folder);
 
-// Returns kDenied, with advice, if this user may not use the control socket of the directory.
+// Returns kDenied, with advice, if this user may not use the control socket of the directory, or
+// cannot trust whoever listens on it.
 Result<void> check_access(const std::string& data_dir);
 
 }  // namespace hamster::cli

@@ -8,7 +8,7 @@ hamster_module(runtime
         real/folder/linux_folder.cc real/folder/listing.cc real/folder/permissions.cc real/folder/reader.cc
         real/open_files.cc real/os.cc real/pem_files.cc real/pool.cc real/priority.cc real/program.cc real/resolver.cc
         real/socket.cc real/space.cc real/systemd_notifier.cc real/text_file.cc real/tls.cc real/tls_context.cc
-        real/tls_write_buffer.cc real/unix_socket.cc
+        real/tls_write_buffer.cc real/unix_socket.cc real/file_system_trial.cc real/private_files.cc
     DEPS hamster_base ext_cares ext_openssl)
 if(BUILD_TESTING)
     hamster_module(runtime_sim

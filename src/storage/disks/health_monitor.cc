@@ -21,6 +21,7 @@ constexpr Micros kProbeHangsAfter = std::chrono::seconds(15);
 constexpr std::uint64_t kFailsAfterProbes = 2;
 constexpr std::uint64_t kMostReadBack = 1U << 16U;  // bytes; the probe file is smaller
 constexpr int kMostSkippedIntervals = 60;
+constexpr int kIntervalsPerDirectoryCheck = 60;
 // The folders whose open files hold acknowledged writes: the shards, and the Raft log.
 constexpr const char* kFolderOfSegments = "shards/segments";
 constexpr const char* kFolderOfRaftLog = "meta/log";
@@ -71,6 +72,7 @@ HealthMonitor::HealthMonitor(runtime::World* control, jobs::Runner* runner, Micr
       interval_(interval),
       links_(std::move(links)),
       file_(&control->disk),
+      directory_(&control->disk),
       evaluator_(std::make_unique<HealthEvaluator>(interval, proto::DiskRecord{})),
       errors_(metrics->counter("hamster_disk_errors_total",
                                "Reads, writes and syncs that failed on the disk")),
@@ -86,6 +88,13 @@ Task<void> HealthMonitor::load() {
     proto::DiskRecord record = co_await file_.read();
     evaluator_ = std::make_unique<HealthEvaluator>(interval_, std::move(record));
     publish();
+    co_await check_directory_if_due();
+}
+
+Task<void> HealthMonitor::check_directory_if_due() {
+    if (control_->clock.now() < next_directory_check_) co_return;
+    next_directory_check_ = control_->clock.now() + kIntervalsPerDirectoryCheck * interval_;
+    co_await directory_.run();
 }
 
 void HealthMonitor::start() {
@@ -107,6 +116,7 @@ jobs::Step HealthMonitor::probe_if_due() {
         is_emptied_ = !found && found.error().code == Code::kNotFound;
     }
     if (!is_emptied_ && !may_skip_probe()) co_await probe();
+    if (!is_emptied_) co_await check_directory_if_due();
     co_return jobs::Next::idle().after(std::max(due - control_->clock.now(), interval_ / 2));
 }
 

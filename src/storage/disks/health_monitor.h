@@ -1,7 +1,7 @@
 // Monitors the health of one disk of this node. A background job times a small durable write (a
 // probe) in each interval, and passes the latency and the disk's error count to `HealthEvaluator`.
 // Changes of the verdict are logged and reported through a callback; acting on them is up to the
-// owner. It runs on the control event loop.
+// owner. The job also repeats the `DirectoryCheck`. It runs on the control event loop.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/metrics.h"
+#include "disks/directory_check.h"
 #include "disks/health_evaluator.h"
 #include "disks/probe_file.h"
 #include "jobs/runner.h"
@@ -34,8 +35,8 @@ class HealthMonitor {
     HealthMonitor(runtime::World* control, jobs::Runner* runner, runtime::Micros interval,
                   Links links, base::Metrics* metrics);
 
-    // Reads the verdict from before the restart, which each probe writes as its content, and writes
-    // nothing. Call it once, before all else.
+    // Reads the verdict from before the restart, which each probe writes as its content, and checks
+    // the directory. Call it once, before all else.
     runtime::Task<void> load();
     void start();
     // Call it if the node has several disks. `name` is for the log. The disk counts as failed when
@@ -51,6 +52,7 @@ class HealthMonitor {
     // A message if the probes hang or fail or the disk's files are gone, also on an idle node.
     // Otherwise it is empty.
     [[nodiscard]] std::string failure() const;
+    [[nodiscard]] const DirectoryCheck& directory() const { return directory_; }
     [[nodiscard]] const HealthEvaluator& evaluator() const { return *evaluator_; }
     // Declares that the disk's current latency is normal (HealthEvaluator::accept()), and returns
     // when that is durable. After an error it still applies until the node stops.
@@ -60,6 +62,7 @@ class HealthMonitor {
 
   private:
     jobs::Step probe_if_due();
+    runtime::Task<void> check_directory_if_due();
     runtime::Task<void> probe();
     [[nodiscard]] bool may_skip_probe() const;
     void publish();
@@ -68,6 +71,8 @@ class HealthMonitor {
     const runtime::Micros interval_;
     const Links links_;
     ProbeFile file_;
+    DirectoryCheck directory_;
+    runtime::Time next_directory_check_{INT64_MIN};
     std::unique_ptr<HealthEvaluator> evaluator_;  // never null
     base::Counter& errors_;
     std::string name_;  // name_ and mark_ are empty for a node's only disk

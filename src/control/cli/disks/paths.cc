@@ -142,6 +142,7 @@ Result<node::DiskOptions> disk_options(const Args& args) {
         if (const auto apart = check_apart(all); !apart) return fail(apart.error(), "-fast-dir");
     }
     options.allows_same_device = args.was_given("same-device");
+    options.is_for_development = args.was_given("development");
     if (given("rebuild-after") == "never") {
         options.rebuild_after = runtime::Micros::max();
     } else if (args.was_given("rebuild-after")) {

@@ -75,6 +75,8 @@ class HealthProbe {
         http::ClientOptions client;
         client.address = address_of_node(data_dir);
         auto answer = get(std::move(client), {{false, "node", 80}, path});
+        if (answer && answer->head.status == 403)
+            return fail(Code::kDenied, "the control socket is only for root and the node's user");
         if (answer || answer.error().code != Code::kUnavailable) return answer;
         return std::unexpected(why_not_running(data_dir));
     }

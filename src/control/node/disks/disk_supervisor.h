@@ -98,6 +98,8 @@ class DiskSupervisor {
     [[nodiscard]] std::uint32_t parity() const { return parity_; }
     // Updates parity() from the metadata, and with it the number of disks that mirror the metadata.
     void read_parity();
+    // Null unless a fast directory is in use.
+    [[nodiscard]] const disks::HealthMonitor* fast_watch() const { return fast_watch_.get(); }
     [[nodiscard]] const MetadataScrub& metadata_scrub() const { return metadata_scrub_; }
 
   private:

@@ -2,6 +2,8 @@
 // `Member` is one disk, and its `drive` the open handle, whose calls all fail once it is "cut off".
 // A disk is "out" while it is not in use, and a mirror if it has a copy of the Raft log. Only a
 // node with several directories has labels, the files that identify its disks.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -45,6 +47,19 @@ void describe_use(OpenDisk* disk, proto::DiskHealth* out) {
     out->mutable_repair()->mutable_held()->set_bytes(stats.live_bytes);
 }
 
+// Names only the first, because the disks of a node usually have the same trouble.
+std::string unfit_directories_text(const DiskSupervisor& supervisor) {
+    std::vector<std::string> all;
+    for (const SupervisedDiskPtr& supervised : supervisor.in_use())
+        all.push_back(supervised->disk->watch().directory().trouble());
+    if (const auto* const fast = supervisor.fast_watch())
+        all.push_back(fast->directory().trouble());
+    std::erase(all, std::string());
+    if (all.empty()) return {};
+    if (all.size() == 1) return all.front();
+    return fmt::format("{} ({} directories are unfit)", all.front(), all.size());
+}
+
 }  // namespace
 
 Result<runtime::DiskSpace> NodeDisks::space() const {
@@ -67,6 +82,7 @@ Result<runtime::DiskSpace> NodeDisks::space() const {
 admin::DiskControl::Sums NodeDisks::sums() const {
     Sums sums;
     sums.space = space();
+    sums.unfit = unfit_directories_text(*supervisor_);
     const std::vector<SupervisedDiskPtr> used = supervisor_->in_use();
     if (used.empty()) {
         sums.failure = "all its disks are out of use";

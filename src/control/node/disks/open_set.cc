@@ -27,6 +27,7 @@ disks::SetOptions set_options(runtime::World* process, const DiskOptions& option
     set.paths = options.paths;
     set.fast_dir = options.fast_dir;
     set.allows_same_device = options.allows_same_device;
+    set.is_for_development = options.is_for_development;
     set.hang_limit = options.hangs_after;
     set.is_whole_checkpoint = [process](runtime::Disk* disk, std::string path) {
         return is_whole_checkpoint(process, disk, std::move(path));

@@ -19,9 +19,11 @@
 #include "base/reason.h"
 #include "runtime/disk_quota.h"
 #include "runtime/real/file.h"
+#include "runtime/real/file_system_trial.h"
 #include "runtime/real/ignored_names.h"
 #include "runtime/real/open_files.h"
 #include "runtime/real/os.h"
+#include "runtime/real/private_files.h"
 #include "runtime/real/space.h"
 
 namespace hamster::runtime::real {
@@ -258,6 +260,16 @@ class RealDisk final : public Disk, public DiskQuota {
     }
     Task<Result<void>> set_tag(std::string path, std::string tag) override {
         return runner_.run([root = root_, path, tag] { return write_tag(*root, path, tag); });
+    }
+    Task<Result<FileSystemTrial>> try_file_system() override {
+        return runner_.run(
+            [root = root_] { return run_file_system_trial(root->fd.get(), root->path); });
+    }
+    Task<Result<bool>> make_private(std::vector<std::string> patterns) override {
+        return runner_.run([root = root_, patterns]() -> Result<bool> {
+            TRY_ASSIGN(const std::vector<std::string> names, root->list(""));
+            return make_entries_private(root->fd.get(), names, patterns);
+        });
     }
     Task<void> find_deleted_files(std::vector<std::string> folders) override {
         auto find = [root = root_, all = std::move(folders)]() -> Result<void> {

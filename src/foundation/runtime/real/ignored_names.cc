@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "runtime/real/file_system_trial.h"
+
 namespace hamster::runtime::real {
 
 bool is_file_manager_metadata(std::string_view name) {
@@ -26,7 +28,7 @@ bool is_ignored_name(std::string_view name) {
         ".new-buckets",                                             // node/bucket_folders.h
     });
     // clang-format on
-    return is_file_manager_metadata(name) || name.starts_with(".Trash") ||
+    return is_file_manager_metadata(name) || name.starts_with(".Trash") || name == kTrialFolder ||
            std::ranges::contains(kNames, name);
 }
 

@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "base/assert.h"
-#include "runtime/real/local_process.h"
 #include "runtime/real/os.h"
+#include "runtime/real/unix_socket.h"
 
 namespace hamster::runtime::real {
 
@@ -271,11 +271,7 @@ class PlainStream final : public SocketStream {
     }
     std::optional<LocalProcess> local_peer() const override {
         if (connection_->peer != kUnixPeer) return std::nullopt;
-        ucred who{};
-        socklen_t size = sizeof who;
-        const int socket = connection_->socket.native_handle();
-        if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &who, &size) != 0) return std::nullopt;
-        return local_process(static_cast<std::uint32_t>(who.pid), who.uid);
+        return peer_of_unix_socket(connection_->socket.native_handle());
     }
 
   private:

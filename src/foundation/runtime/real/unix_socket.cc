@@ -1,13 +1,17 @@
 #include "runtime/real/unix_socket.h"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
+
+#include "runtime/real/local_process.h"
 
 namespace hamster::runtime::real {
 
@@ -46,6 +50,37 @@ Result<Endpoint> open_endpoint(const std::string& path) {
     return endpoint;
 }
 
+bool is_socket_placeholder(const struct stat& status) {
+    return S_ISREG(status.st_mode) && status.st_size == 0;
+}
+
+// File systems without sockets answer with many errors, exfat-fuse even with EIO. That a plain file
+// can be created in the same place tells them from a failing disk.
+std::unexpected<Error> explain_failed_bind(int error, const std::string& path) {
+    auto failure = os_error(error, "listen on " + path);
+    if (!std::ranges::contains(std::array{EPERM, EIO, EINVAL, ENOSYS, EOPNOTSUPP}, error))
+        return failure;
+    const Fd placeholder(::open(
+        path.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, kSocketMode));
+    if (!placeholder) return failure;
+    return fail(Code::kUnsupported, failure.error().context + ": its file system holds no socket");
+}
+
+Result<void> check_listening_user(const Fd& socket, const std::string& path) {
+    const std::string directory = path.substr(0, path.rfind('/') + 1) + ".";
+    struct stat status{};
+    if (::stat(directory.c_str(), &status) != 0) return os_error(errno, "connect to " + path);
+    if ((status.st_mode & S_IWOTH) == 0) return {};
+    const LocalProcess peer = peer_of_unix_socket(socket.get());
+    if (peer.is_root_or_own_user || peer.user.uid == status.st_uid) return {};
+    return fail(
+        Code::kPrecondition,
+        fmt::format("user {0} listens on {1}, but every user may write to this directory, "
+                    "and could pose as the node. Nothing has been sent. If the node runs "
+                    "as user {0}, run the command as that user, or give the directory to it",
+                    peer.user.name, path));
+}
+
 }  // namespace
 
 std::optional<std::string> unix_path(std::string_view address) {
@@ -58,21 +93,37 @@ Result<Fd> listen_unix(const std::string& path, int backlog) {
     struct stat status{};
     // In a folder that a Mac shares, an old socket may refuse to be looked at, and chmod() of a new
     // one fails. So it gets its mode before it gets its name.
-    if (::lstat(path.c_str(), &status) == 0 ? S_ISSOCK(status.st_mode) : errno == EOPNOTSUPP) {
+    if (::lstat(path.c_str(), &status) == 0
+            ? S_ISSOCK(status.st_mode) || is_socket_placeholder(status)
+            : errno == EOPNOTSUPP) {
         (void)::unlink(path.c_str());
     }
     const bool has_mode = ::fchmod(endpoint.socket.get(), kSocketMode) == 0;
     if (::bind(endpoint.socket.get(), endpoint.raw(), sizeof(endpoint.address)) != 0) {
-        return os_error(errno, "listen on " + path);
+        return explain_failed_bind(errno, path);
     }
     // The mode is set again, to remove permissions that the socket has inherited. Nobody can
     // connect before listen().
-    const bool is_private = ::chmod(path.c_str(), kSocketMode) == 0 ||
-                            (has_mode && (errno == EINVAL || errno == EOPNOTSUPP));
+    const bool is_private =
+        ::chmod(path.c_str(), kSocketMode) == 0 ||
+        (has_mode && (errno == EINVAL || errno == EOPNOTSUPP || errno == EPERM));
     if (!is_private || ::listen(endpoint.socket.get(), backlog) != 0) {
         return os_error(errno, "listen on " + path);
     }
     return std::move(endpoint.socket);
+}
+
+bool has_placeholder_for_socket(const std::string& path) {
+    struct stat status{};
+    return ::lstat(path.c_str(), &status) == 0 && is_socket_placeholder(status);
+}
+
+LocalProcess peer_of_unix_socket(int socket) {
+    ucred who{};
+    socklen_t size = sizeof who;
+    if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &who, &size) != 0)
+        return local_process(0, UINT32_MAX);
+    return local_process(static_cast<std::uint32_t>(who.pid), who.uid);
 }
 
 Result<Fd> connect_unix(const std::string& path) {
@@ -81,6 +132,7 @@ Result<Fd> connect_unix(const std::string& path) {
         return ::connect(endpoint.socket.get(), endpoint.raw(), sizeof(endpoint.address));
     };
     if (retry(connect) != 0) return os_error(errno, "connect to " + path);
+    TRY(check_listening_user(endpoint.socket, path));
     return std::move(endpoint.socket);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "base/reached.h"
+#include "disks/directory_check.h"
 #include "disks/disk_set.h"
 #include "disks/mirror/lineage.h"
 #include "disks/set/former_disks.h"
@@ -46,11 +47,6 @@ Task<Result<void>> drop_competing_label(ScannedPath* scanned, SetRecord in_use) 
     CO_TRY(co_await scanned->drive->disk().sync_dir(""));
     scanned->label.reset();
     co_return Result<void>{};
-}
-
-bool is_vacant(const ScannedPath& scanned, bool may_create) {
-    return scanned.error ? may_create && scanned.error->code == Code::kNotFound
-                         : scanned.content().empty();
 }
 
 struct DiskPath {
@@ -174,6 +170,10 @@ Task<Result<std::shared_ptr<runtime::Drive>>> claim(SetState* set, ScannedPath s
         if (!is_vacant(scanned, false))
             co_return refuse_path(scanned.path, why_no_disk(scanned, {}));
     }
+    // A fast directory comes here at every start, and is new only without its label.
+    if (!scanned.label || scanned.label->key() != set->quorum.record().set_id()) {
+        CO_TRY(co_await check_file_system(set, scanned.drive));
+    }
     CO_TRY(co_await lock_drive(scanned.drive));
     const std::string before = scanned.content();
     CO_TRY_ASSIGN(scanned.names, co_await scanned.drive->disk().list(""));
@@ -222,11 +222,21 @@ proto::FileBirth new_birth(runtime::Random* random) {
     return birth;
 }
 
+bool is_vacant(const ScannedPath& scanned, bool may_create) {
+    return scanned.error ? may_create && scanned.error->code == Code::kNotFound
+                         : scanned.content().empty();
+}
+
 Result<void> check_not_unmounted(const SetOptions& options, const ScannedPath& scanned) {
     const bool is_unmade =
         is_vacant(scanned, true) || std::ranges::contains(scanned.names, "hamster.founding");
     return is_unmade && options.check_mounted ? options.check_mounted(scanned.path)
                                               : Result<void>{};
+}
+
+Task<Result<void>> check_file_system(SetState* set, std::shared_ptr<runtime::Drive> drive) {
+    if (!drive || set->options.is_for_development) co_return Result<void>{};
+    co_return co_await require_fit_file_system(&drive->disk());
 }
 
 Task<Result<void>> check_disks_of_new_node(runtime::Drives* drives, SetOptions options) {

@@ -18,6 +18,10 @@ Result<void> check_not_unmounted(const SetOptions& options, const ScannedPath& s
 // Writes a label file, which identifies a disk, into each directory of a new node. It writes
 // nothing unless all are suitable.
 runtime::Task<Result<void>> create_set(SetState* set, std::vector<ScannedPath> scanned_paths);
+// Whether the directory is empty, or with `may_create` is missing.
+bool is_vacant(const ScannedPath& scanned, bool may_create);
+// Refuses a directory that is to become a disk, if its file system is unfit. `drive` may be null.
+runtime::Task<Result<void>> check_file_system(SetState* set, std::shared_ptr<runtime::Drive> drive);
 // Checks whether add_disk() would take a directory that the set record (the node's list of disks)
 // does not list. It changes nothing.
 runtime::Task<Result<void>> check_new_disk(SetState* set, NewDisk disk, ScannedPath scanned);

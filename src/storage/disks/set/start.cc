@@ -49,6 +49,9 @@ Task<Result<void>> start_unlabelled(SetState* set, std::vector<ScannedPath> scan
     // The drive is opened anew, because a single disk must not have the scan's hang limit.
     auto drive = co_await set->drives->open(first.path, set->options.may_make);
     CO_TRY(drive);
+    if (set->options.may_make && is_vacant(first, true)) {
+        CO_TRY(co_await check_file_system(set, *drive));
+    }
     const auto label = co_await read_label(&(*drive)->disk(), std::string(kLabelFile));
     if (label && label->record().number() == 0 && set->options.may_make) {
         auto done = co_await lock_drive(*drive);
@@ -388,8 +391,10 @@ Task<Result<void>> start_labelled(SetState* set, SearchResult found, SetRecord n
     const bool is_recovery = set->options.accepts_too_few && !has_run;
     if (const std::optional<NewDisk> next = set->options.replacement; next && is_recovery) {
         const ScannedPath scanned = co_await set->search.scan_path(next->path);
-        if (identify(scanned, newest, set->node) == nullptr)
+        if (identify(scanned, newest, set->node) == nullptr) {
             done = co_await check_new_disk(set, *next, scanned);
+            if (done) done = co_await check_file_system(set, scanned.drive);
+        }
         CO_TRY(done);
     }
     if (is_recovery || !returned.empty())

@@ -298,6 +298,10 @@ std::string mount_id_of(const std::string& path) {
     return mount_over(read_mount_lines(""), path, "").id;
 }
 
+std::string file_system_type_of(const std::string& path) {
+    return mount_over(read_mount_lines(""), path, "").type;
+}
+
 std::vector<std::string> mount_ids() {
     std::vector<std::string> ids;
     for (MountLine& mount : read_mount_lines("")) ids.push_back(std::move(mount.id));

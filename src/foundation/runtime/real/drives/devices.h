@@ -19,6 +19,8 @@ Device device_of(const std::string& path, const std::string& number, const std::
 
 // Changes when something else is mounted at the path, or above it.
 std::string mount_id_of(const std::string& path);
+// Such as "ext4" or "fuse.sshfs". Empty if it is unknown.
+std::string file_system_type_of(const std::string& path);
 // Returns the ids of all mounts. An id is not reused while a file of its mount is open.
 std::vector<std::string> mount_ids();
 
