@@ -67,6 +67,7 @@ hamster_test(meta
         apply/rotation_test.cc apply/total_test.cc apply/upload_test.cc apply/versions_test.cc
         apply/room_test.cc buckets/last_write_test.cc iam/apply_dependents_test.cc
         apply/quota_rows_test.cc apply/shell_only_test.cc buckets/protection_test.cc feed/feed_test.cc feed/targets_test.cc
+        feed/lock_extensions_test.cc
         system/backup_state_test.cc recovery/checkpoint_test.cc recovery/damage_test.cc
         transfer/backup_restores_test.cc
         transfer/backups_test.cc transfer/site_versions_test.cc
