@@ -6,6 +6,7 @@
 
 #include "base/log.h"
 #include "runtime/real/deleted_files.h"
+#include "runtime/real/shortage.h"
 
 namespace hamster::disks {
 
@@ -164,7 +165,9 @@ Task<void> HealthMonitor::probe() {
 std::string HealthMonitor::failure() const {
     if (control_->disk.has_deleted_files()) return std::string(runtime::kFilesDeleted);
     if (is_emptied_) return "its files are gone";
-    if (probing_since_ && control_->clock.now() - *probing_since_ >= kProbeHangsAfter) {
+    // A probe may also have waited for a descriptor.
+    if (probing_since_ && control_->clock.now() - *probing_since_ >= kProbeHangsAfter &&
+        !runtime::real::has_had_shortage(kProbeHangsAfter)) {
         return "its disk hangs";
     }
     return failed_probes_ >= kFailsAfterProbes ? "its disk fails" : "";

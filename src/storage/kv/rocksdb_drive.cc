@@ -26,6 +26,7 @@ using rocksdb::IOOptions;
 using rocksdb::IOStatus;
 using runtime::real::DriveCalls;
 using runtime::real::Fd;
+using runtime::real::is_lack_of_descriptors;
 
 // Reports EDQUOT as a lack of space. RocksDB recognizes only ENOSPC, and stops for good after any
 // other error. Its status does not keep the errno, so this must run on the thread that makes the
@@ -59,11 +60,25 @@ struct DriveAccess {
         if (!status) return IOStatus::IOFenced(calls->refusal().error().context);
         return readable(*std::move(status));
     }
+    // Like run(), but repeats `fn` while it fails with an errno for which `may_pass` holds.
+    template <class Fn>
+    IOStatus repeat(Fn fn, bool (*may_pass)(int) = runtime::real::is_shortage) const {
+        const auto attempt = [fn = std::move(fn), may_pass] {
+            IOStatus status = fn();
+            if (!status.IsIOError() || !may_pass(errno)) return status;
+            return IOStatus::Busy(status.ToString());
+        };
+        while (true) {
+            IOStatus status = run(attempt);
+            if (!status.IsBusy()) return status;
+            runtime::real::block_for_shortage(root + ": " + status.getState());
+        }
+    }
     // The same for `fn(T*)`.
     template <class T, class Fn>
     IOStatus fetch(T* out, Fn fn) const {
         const auto own = std::make_shared<T>();
-        IOStatus status = run([own, fn = std::move(fn)] { return fn(own.get()); });
+        IOStatus status = repeat([own, fn = std::move(fn)] { return fn(own.get()); });
         if (status.ok()) *out = std::move(*own);
         return status;
     }
@@ -142,7 +157,7 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
         std::size_t size = 0;
         IOStatus status = drive_access_.calls->is_needed()
                               ? read_guarded(offset, bytes, space, &size)
-                              : file_->read(offset, bytes, space, &size);
+                              : read_here(offset, bytes, space, &size);
         *got = rocksdb::Slice(space, status.ok() ? size : 0);
         return status;
     }
@@ -180,6 +195,12 @@ class TableOnDrive final : public rocksdb::FSRandomAccessFile {
         if (is_read) return IOStatus::OK();
         NonBlockingReads::record_cold();
         return IOStatus::Busy();
+    }
+    IOStatus read_here(std::uint64_t offset, std::size_t bytes, char* space,
+                       std::size_t* size) const {
+        IOStatus status = file_->read(offset, bytes, space, size);
+        if (status.ok() || !runtime::real::is_shortage(errno)) return status;
+        return read_guarded(offset, bytes, space, size);  // which repeats it
     }
     IOStatus read_guarded(std::uint64_t offset, std::size_t bytes, char* space,
                           std::size_t* size) const {
@@ -276,8 +297,10 @@ class FolderOnDrive final : public rocksdb::FSDirectory {
                                  const rocksdb::DirFsyncOptions& given) override {
         rocksdb::DirFsyncOptions how = given;
         how.renamed_new_name = drive_access_.anchored(how.renamed_new_name);
-        return drive_access_.run(
-            [folder = folder_, how] { return folder->FsyncWithDirOptions({}, nullptr, how); });
+        // On btrfs it opens the renamed file.
+        return drive_access_.repeat(
+            [folder = folder_, how] { return folder->FsyncWithDirOptions({}, nullptr, how); },
+            is_lack_of_descriptors);
     }
     IOStatus Close(const IOOptions& /*options*/, IODebugContext* /*context*/) override {
         return IOStatus::OK();  // the destructor closes it
@@ -317,16 +340,17 @@ class FilesOnDrive final : public rocksdb::FileSystem {
                                  IODebugContext* /*context*/) override {
         const auto file = drive_access_.calls->own(std::make_shared<ReadFile>(Fd(), path));
         const bool is_direct = options.io_options.property_bag.contains(kBypassPageCache);
-        IOStatus status = drive_access_.run([file, is_direct, at = drive_access_.anchored(path)] {
-            const int fd =
-                runtime::real::retry([&] { return ::open(at.c_str(), O_RDONLY | O_CLOEXEC); });
-            const int error = errno;
-            if (fd < 0) return status_of_errno(error, "open " + file->path);
-            file->fd = Fd(fd);
-            runtime::real::keep_access_time(file->fd);
-            if (is_direct) file->set_direct(true);
-            return IOStatus::OK();
-        });
+        IOStatus status =
+            drive_access_.repeat([file, is_direct, at = drive_access_.anchored(path)] {
+                const int fd =
+                    runtime::real::retry([&] { return ::open(at.c_str(), O_RDONLY | O_CLOEXEC); });
+                const int error = errno;
+                if (fd < 0) return status_of_errno(error, "open " + file->path);
+                file->fd = Fd(fd);
+                runtime::real::keep_access_time(file->fd);
+                if (is_direct) file->set_direct(true);
+                return IOStatus::OK();
+            });
         if (status.ok()) *out = std::make_unique<TableOnDrive>(drive_access_, file);
         return status;
     }
@@ -365,12 +389,13 @@ class FilesOnDrive final : public rocksdb::FileSystem {
                       rocksdb::FileLock** out, IODebugContext* /*context*/) override {
         auto lock = std::make_unique<LockOnDrive>();
         lock->held = drive_access_.calls->own(std::make_shared<SystemLock>());
-        IOStatus status = drive_access_.run([held = lock->held, at = drive_access_.anchored(path)] {
+        const auto take = [held = lock->held, at = drive_access_.anchored(path)] {
             // RocksDB opens the lock file under a mutex that all stores share. Opening it here
             // first makes only this thread wait for a slow device.
             (void)Fd(::open(at.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
             return held->files->LockFile(at, {}, &held->lock, nullptr);
-        });
+        };
+        IOStatus status = drive_access_.repeat(take, is_lack_of_descriptors);  // EAGAIN: it is held
         *out = status.ok() ? lock.release() : nullptr;
         return status;
     }
@@ -494,8 +519,8 @@ class ClockOfDrive final : public rocksdb::SystemClockWrapper {
     const std::shared_ptr<DriveCalls> calls_;
 };
 
-// Gives a guarded drive its own background threads. All stores of a process share RocksDB's two,
-// and one disk that hangs would block them.
+// Gives a store its own background threads. All stores of a process share those of RocksDB, so one
+// disk that hangs would block them, and RocksDB throws if it cannot start one.
 class EnvOnDrive final : public rocksdb::EnvWrapper {
   public:
     EnvOnDrive(std::unique_ptr<rocksdb::Env> below, std::shared_ptr<runtime::Drive> drive)
@@ -504,19 +529,29 @@ class EnvOnDrive final : public rocksdb::EnvWrapper {
         system_clock_ = std::make_shared<ClockOfDrive>(runtime::real::calls_of(drive_.get()));
     }
     [[nodiscard]] const char* Name() const override { return "EnvOnDrive"; }
-    void Schedule(void (*work)(void*), void* state, Priority priority, void* tag,
-                  void (*drop)(void*)) override {
-        if (drive_->is_guarded()) {
-            threads_.post([work, state] { work(state); });
-        } else {
-            target()->Schedule(work, state, priority, tag, drop);
-        }
+    void Schedule(void (*work)(void*), void* state, Priority priority, void* /*tag*/,
+                  void (* /*drop*/)(void*)) override {
+        threads(priority).post([work, state] { work(state); });
+    }
+    // RocksDB calls this when it opens a store. It keeps flushes apart from compactions only if its
+    // own pool for them has a thread.
+    void IncBackgroundThreadsIfNeeded(int /*count*/, Priority priority) override {
+        target()->IncBackgroundThreadsIfNeeded(1, priority);
+        threads(priority).start();
     }
 
   private:
-    static constexpr std::size_t kThreads = 3;  // one more than a store has jobs
+    // With few spare threads, one pool would leave a flush waiting behind a long compaction.
+    runtime::real::ElasticThreadPool& threads(Priority priority) {
+        return priority == HIGH ? flushes_ : compactions_;
+    }
+
+    static constexpr std::size_t kFlushThreads = 3;  // they also delete files
+    static constexpr std::size_t kCompactionThreads =
+        8;  // Options::background_jobs limits them too
     const std::shared_ptr<runtime::Drive> drive_;
-    runtime::real::ElasticThreadPool threads_{"drive-rocksdb", kThreads};
+    runtime::real::ElasticThreadPool flushes_{"drive-flush", kFlushThreads};
+    runtime::real::ElasticThreadPool compactions_{"drive-rocksdb", kCompactionThreads};
 };
 
 }  // namespace

@@ -2,8 +2,9 @@
 // its own I/O threads), so that a hanging or unmounted disk cannot block the node. Files are
 // reached through the drive's open directory, so nothing is written to a bare mount point. Once the
 // drive is guarded (has a hang timeout), each system call runs on the drive's own threads, and
-// fails with IOFenced when the drive is cut off (taken out of use). Flushes and compactions then
-// have their own threads too. It is private to this module.
+// fails with IOFenced when the drive is cut off (taken out of use). Flushes and compactions
+// have their own threads too. A call that lacks a descriptor waits for one, because RocksDB would
+// take its error for a failure of the disk. It is private to this module.
 #pragma once
 
 #include <rocksdb/env.h>

@@ -1,10 +1,12 @@
 // RocksDB on a drive that hangs, is cut off, or loses its path.
 #include <fcntl.h>
+#include <sys/resource.h>
 
 #include "kv/cold_reads.h"
 #include "kv/store.h"
 #include "runtime/cut_off.h"
 #include "runtime/prng.h"
+#include "runtime/real/shortage.h"
 #include "runtime/testing/loops.h"
 #include "runtime/testing/stuck_drive.h"
 
@@ -64,6 +66,25 @@ TEST(RocksOnDrive, WritesNothingToWhatTakesOverItsPath) {
         co_await one.open_drive(loops, dir + "/b");
         real::expect_ok(co_await one.open_store());
         EXPECT_EQ(one.store->get("7").value(), "9");
+    });
+}
+
+TEST(RocksOnDrive, AFlushWaitsForADescriptor) {
+    on_real_drives([](Loops* loops, std::string dir) -> Task<void> {
+        StoreOnDrive one;
+        co_await one.open_drive(loops, dir + "/a");
+        real::expect_ok(co_await one.open_store());
+        rlimit usual{};
+        EXPECT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+        const rlimit none{0, usual.rlim_max};
+        EXPECT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
+        while (!one.store->is_behind() && one.put(1)) continue;
+        while (!real::has_had_shortage(std::chrono::hours(1)) && one.store->is_behind())
+            co_await loops->control().clock.sleep(std::chrono::milliseconds(1));
+        EXPECT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
+        real::expect_ok(co_await one.store->flush());
+        EXPECT_EQ(one.store->get("7").value(), "1");
+        EXPECT_EQ(one.drive->why_cut_off(), "");
     });
 }
 

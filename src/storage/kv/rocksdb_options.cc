@@ -5,7 +5,9 @@
 #include <rocksdb/table.h>
 #include <rocksdb/version.h>
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdarg>
 #include <cstdio>
 
@@ -18,7 +20,8 @@ static_assert(ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR >= 910,
 namespace hamster::kv {
 namespace {
 
-constexpr int kCacheShardBits = 2;  // four shards, against contention of a few loops
+constexpr unsigned kTablesOfShard = 64;  // at most, in a shard of the cache of open tables
+constexpr int kCacheShardBits = 2;       // four shards, against contention of a few loops
 // In a large store a get misses the cache for a block of the filter, of the index and of the rows.
 // So each must be cheap to read: small, and not compressed or with LZ4 (docs/adr/0102).
 constexpr std::size_t kMetadataBlockBytes = 4 << 10;  // of partitioned filters and indexes
@@ -72,6 +75,11 @@ rocksdb::Options tuned(const Options& options, rocksdb::Env* env) {
     out.verify_sst_unique_id_in_manifest = true;
     out.fail_if_options_file_error = false;  // nobody reads that file, and the disk may be full
     out.max_open_files = options.open_tables;
+    // Each shard of the table cache rounds its part up, so the default of 64 shards would keep up
+    // to 64 files open whatever the limit is.
+    out.table_cache_numshardbits =
+        std::min(std::bit_width(static_cast<unsigned>(options.open_tables) / kTablesOfShard), 4);
+    out.max_file_opening_threads = 1;  // RocksDB would start 15, and throw if one is refused
     out.max_background_jobs = options.background_jobs;
     out.write_buffer_size = options.write_buffer_bytes;
     // Never reached, because the store holds writes back itself. While RocksDB does so, it cannot

@@ -16,6 +16,7 @@
 #include <map>
 #include <mutex>
 #include <system_error>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -30,6 +31,7 @@
 #include "kv/table_scrub.h"
 #include "runtime/cut_off.h"
 #include "runtime/real/priority.h"
+#include "runtime/real/shortage.h"
 
 namespace hamster::kv {
 namespace {
@@ -582,7 +584,16 @@ Result<std::unique_ptr<Store>> open_rocksdb(runtime::World* world, const std::st
     database->sweeper = std::make_unique<TombstoneSweeper>(&tuning);
     TRY(check_current_file(tuning.env, path));
     rocksdb::DB* db = nullptr;
-    const rocksdb::Status opened = rocksdb::DB::Open(tuning, path, &db);
+    rocksdb::Status opened;
+    try {
+        opened = rocksdb::DB::Open(tuning, path, &db);
+    } catch (const std::system_error& error) {
+        // The first store of a process starts three threads that all share. RocksDB does not free a
+        // store whose opening throws, so what that store points to must stay too.
+        std::ignore = database->env.release();
+        std::ignore = database->sweeper.release();
+        return runtime::real::thread_error(error.code());
+    }
     if (!opened.ok()) {
         Error error = to_error(opened);
         // RocksDB has created this directory itself, so a missing file was lost.

@@ -237,8 +237,6 @@ class RocksTableReader final : public TableReader {
         sizes.open_tables = kCopyOpenTables;
         options_ = tuned(sizes, env_.get());
         options_.create_if_missing = false;
-        options_.table_cache_numshardbits = 0;
-        options_.max_file_opening_threads = 1;
         options_.skip_stats_update_on_db_open = true;
         options_.advise_random_on_open = false;
         rocksdb::DB* db = nullptr;

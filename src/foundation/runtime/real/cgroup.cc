@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <filesystem>
 #include <fstream>
 #include <string_view>
 #include <thread>
@@ -49,8 +50,8 @@ std::uint64_t memory_limit(std::uint64_t machine_bytes, const std::string& root)
     return most;
 }
 
-std::size_t core_limit(std::size_t machine_cores, const std::string& root) {
-    std::size_t most = machine_cores;
+std::size_t core_limit(std::size_t cores, const std::string& root) {
+    std::size_t most = cores;
     for (const std::string& folder : cgroup_folders(root, "cpu")) {
         std::int64_t quota_us = 0;  // without a limit the files say "max" and -1
         std::int64_t period_us = 0;
@@ -64,13 +65,36 @@ std::size_t core_limit(std::size_t machine_cores, const std::string& root) {
     return most;
 }
 
+TaskLimit cgroup_task_limit(const std::string& root) {
+    std::uint64_t own = 0;
+    std::error_code error;
+    for (std::filesystem::directory_iterator at(root + "/proc/self/task", error), end;
+         !error && at != end; at.increment(error)) {
+        ++own;
+    }
+    TaskLimit tightest;
+    for (const std::string& folder : cgroup_folders(root, "pids")) {
+        std::uint64_t most = 0;
+        if (!(std::ifstream(folder + "pids.max") >> most)) continue;  // or it says "max"
+        std::uint64_t current = 0;
+        std::ifstream(folder + "pids.current") >> current;
+        const std::filesystem::path file(folder + "pids.max");
+        TaskLimit limit{most, current - std::min(current, own), file.lexically_normal().string(),
+                        kHowToRaiseCgroupTasks};
+        if (limit.available() < tightest.available()) tightest = std::move(limit);
+    }
+    return tightest;
+}
+
 namespace {
 std::atomic<std::size_t> pretended_cores{0};
 }  // namespace
 
 void pretend_cores(std::size_t cores) { pretended_cores = cores; }
 
-std::size_t usable_cores() {
+std::size_t usable_cores() { return cores_within_limits(machine_cores()); }
+
+std::size_t machine_cores() {
     if (pretended_cores > 0) return pretended_cores;
     std::size_t cores = std::thread::hardware_concurrency();
     cpu_set_t allowed{};

@@ -20,6 +20,7 @@ class MemoryLimit : public ::testing::Test {
     }
     [[nodiscard]] std::uint64_t limit() const { return memory_limit(1000, root_); }
     [[nodiscard]] std::size_t cores() const { return core_limit(64, root_); }
+    [[nodiscard]] TaskLimit tasks() const { return cgroup_task_limit(root_); }
 
   private:
     std::string root_ = ::testing::TempDir() + "/hamster-memory-" + std::to_string(::getpid());
@@ -68,6 +69,29 @@ TEST_F(CoreLimit, IsFoundInAContainerOfVersion1) {
     EXPECT_EQ(cores(), 64U);
     write("/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "200000");
     EXPECT_EQ(cores(), 2U);
+}
+
+using LimitOfTasks = MemoryLimit;
+
+TEST_F(LimitOfTasks, IsThatOfTheCgroupWhichLeavesTheFewest) {
+    EXPECT_EQ(tasks().available(), UINT64_MAX);
+    write("/proc/self/cgroup", "0::/pod/hamster");
+    write("/proc/self/task/1/comm", "hamster");
+    write("/sys/fs/cgroup/pod/hamster/pids.max", "max");
+    EXPECT_EQ(tasks().available(), UINT64_MAX);
+    write("/sys/fs/cgroup/pod/hamster/pids.max", "1000");
+    write("/sys/fs/cgroup/pod/hamster/pids.current", "1");
+    EXPECT_EQ(tasks().available(), 1000U);
+    write("/sys/fs/cgroup/pod/pids.max", "1024");
+    write("/sys/fs/cgroup/pod/pids.current", "101");
+    EXPECT_EQ(tasks().available(), 924U);
+    EXPECT_TRUE(tasks().source.ends_with("/sys/fs/cgroup/pod/pids.max"));
+}
+
+TEST_F(LimitOfTasks, IsFoundInAContainerOfVersion1) {
+    write("/proc/self/cgroup", "8:pids:/docker/1\n0::/");
+    write("/sys/fs/cgroup/pids/pids.max", "2048");
+    EXPECT_EQ(tasks().available(), 2048U);
 }
 
 }  // namespace

@@ -24,6 +24,7 @@
 #include "runtime/real/open_files.h"
 #include "runtime/real/os.h"
 #include "runtime/real/private_files.h"
+#include "runtime/real/shortage.h"
 #include "runtime/real/space.h"
 
 namespace hamster::runtime::real {
@@ -65,7 +66,7 @@ struct Root {
 Result<Fd> open_at(const Root& root, const std::string& name, int flags) {
     Fd fd(
         retry([&] { return ::openat(root.fd.get(), name.c_str(), flags | O_CLOEXEC, kFileMode); }));
-    if (!fd) return os_error(errno, "open " + name);
+    if (!fd) return open_error(errno, "open " + name);
     return fd;
 }
 
@@ -76,9 +77,10 @@ Result<std::shared_ptr<OpenFile>> Root::open(const std::string& name, Disk::Mode
     TRY_ASSIGN(Fd buffered, open_at(*this, name, flags));
     Fd direct;
     if (is_writable) {
-        // Some file systems, such as overlays, refuse O_DIRECT with EINVAL. Any other error is
-        // ignored too, because later calls will report it.
+        // Some file systems, such as overlays, refuse O_DIRECT with EINVAL. Other errors but a
+        // shortage are ignored too, because later calls will report it.
         auto opened = open_at(*this, name, O_RDWR | O_DIRECT);
+        if (!opened && opened.error().code == kShortage) return std::unexpected(opened.error());
         if (opened) direct = std::move(*opened);
     }
     return std::make_shared<OpenFile>(name, std::move(buffered), std::move(direct), traffic,
@@ -116,8 +118,10 @@ Result<void> Root::make_dir(const std::string& name) const {
             return os_error(errno, "make directory " + part);
         }
     }
-    if (!open_dir(name)) return fail(Code::kAlreadyExists, name + " is not a directory");
-    return {};
+    const auto opened = open_dir(name);
+    if (opened) return {};
+    if (opened.error().code == kShortage) return std::unexpected(opened.error());
+    return fail(Code::kAlreadyExists, name + " is not a directory");
 }
 
 Result<Fd> Root::open_dir(const std::string& name) const {
@@ -131,10 +135,10 @@ Result<void> Root::sync_dir(const std::string& name) const {
 }
 
 Result<std::vector<std::string>> Root::list(const std::string& name) const {
-    TRY_ASSIGN(const Fd directory, open_dir(name));
-    // fdopendir() takes its descriptor over.
-    DIR* const stream = ::fdopendir(::dup(directory.get()));
-    if (stream == nullptr) return os_error(errno, "list " + name);
+    TRY_ASSIGN(Fd directory, open_dir(name));
+    DIR* const stream = ::fdopendir(directory.get());
+    if (stream == nullptr) return open_error(errno, "list " + name);
+    (void)directory.release();  // fdopendir() has taken it over
     std::vector<std::string> names;
     errno = 0;
     while (const dirent* entry = ::readdir(stream)) {
@@ -162,7 +166,7 @@ Task<Result<std::unique_ptr<File>>> open_file(RootPtr root, IoDispatcher runner,
         }
         return file;
     };
-    CO_TRY_ASSIGN(auto file, co_await runner.run(std::move(open)));
+    CO_TRY_ASSIGN(auto file, co_await runner.run_opening(std::move(open)));
     co_return make_file(std::move(file), std::move(runner), std::move(drive));
 }
 
@@ -242,13 +246,13 @@ class RealDisk final : public Disk, public DiskQuota {
             kChangesSpace);
     }
     Task<Result<void>> make_dir(std::string path) override {
-        return runner_.run([root = root_, path] { return root->make_dir(path); });
+        return runner_.run_opening([root = root_, path] { return root->make_dir(path); });
     }
     Task<Result<void>> sync_dir(std::string path) override {
-        return runner_.run([root = root_, path] { return root->sync_dir(path); });
+        return runner_.run_opening([root = root_, path] { return root->sync_dir(path); });
     }
     Task<Result<std::vector<std::string>>> list(std::string path) override {
-        return runner_.run([root = root_, path] {
+        return runner_.run_opening([root = root_, path] {
             auto names = root->list(path);
             if (names) std::erase_if(*names, is_ignored_name);
             if (names && path.empty()) std::erase_if(*names, is_for_git);
@@ -256,17 +260,18 @@ class RealDisk final : public Disk, public DiskQuota {
         });
     }
     Task<Result<Inode>> inode(std::string path) override {
-        return runner_.run([root = root_, path] { return read_inode(*root, path); });
+        return runner_.run_opening([root = root_, path] { return read_inode(*root, path); });
     }
     Task<Result<void>> set_tag(std::string path, std::string tag) override {
-        return runner_.run([root = root_, path, tag] { return write_tag(*root, path, tag); });
+        return runner_.run_opening(
+            [root = root_, path, tag] { return write_tag(*root, path, tag); });
     }
     Task<Result<FileSystemTrial>> try_file_system() override {
         return runner_.run(
             [root = root_] { return run_file_system_trial(root->fd.get(), root->path); });
     }
     Task<Result<bool>> make_private(std::vector<std::string> patterns) override {
-        return runner_.run([root = root_, patterns]() -> Result<bool> {
+        return runner_.run_opening([root = root_, patterns]() -> Result<bool> {
             TRY_ASSIGN(const std::vector<std::string> names, root->list(""));
             return make_entries_private(root->fd.get(), names, patterns);
         });
@@ -315,6 +320,8 @@ Result<Fd> take_lock(const Root& root, const std::string& name) {
     auto opened = open_at(root, name, O_RDWR | O_CREAT);
     if (!opened && opened.error().reason == Reason::kReadOnlyFileSystem)
         opened = open_at(root, name, O_RDONLY);
+    // The caller may be a loop, which must not wait.
+    if (!opened && opened.error().code == kShortage) opened.error().code = Code::kUnavailable;
     TRY_ASSIGN(Fd fd, opened);
     if (retry([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) == 0) return fd;
     if (errno == EWOULDBLOCK) return fail(Code::kConflict, root.path + "/" + name + " is locked");
@@ -381,7 +388,7 @@ Result<std::unique_ptr<Disk>> open_disk(std::string root, bool create, const IoD
         TRY(make_root(root));
     }
     Fd fd(::open(root.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!fd) return os_error(errno, "data directory " + root);
+    if (!fd) return open_error(errno, "data directory " + root);
     // The path is made absolute, so that it stays valid if the working directory changes.
     char* const absolute = ::realpath(root.c_str(), nullptr);
     if (absolute == nullptr) return os_error(errno, "data directory " + root);

@@ -1,6 +1,5 @@
 #include "runtime/real/loops.h"
 
-#include <pthread.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 
@@ -20,11 +19,13 @@
 #include <utility>
 
 #include "base/assert.h"
+#include "base/log.h"
 #include "runtime/real/cgroup.h"
 #include "runtime/real/disk.h"
 #include "runtime/real/drives/drives.h"
 #include "runtime/real/network.h"
 #include "runtime/real/pool.h"
+#include "runtime/real/shortage.h"
 #include "runtime/real/socket.h"
 #include "runtime/real/text_file.h"
 #include "runtime/real/time_mixed_random.h"
@@ -140,12 +141,29 @@ struct Loop {
           network(make_network(context)),
           world{Executor(context.get_executor()), clock, random, disk, *network, pool} {}
 
-    void start(const std::string& name) {
-        thread = std::thread([this] {
-            WaiterRegistry::current() = &registry;
-            context.run();
-        });
-        pthread_setname_np(thread.native_handle(), name.c_str());
+    static Result<std::unique_ptr<Loop>> make(Disk& disk, BlockingPool& pool) {
+        try {
+            auto loop = std::make_unique<Loop>(disk, pool);
+            // Asio opens a loop's descriptors with its first timer or socket, and throws if it
+            // cannot.
+            const asio::steady_timer first(loop->context);
+            return loop;
+        } catch (const boost::system::system_error& error) {
+            return fail(
+                Code::kUnavailable,
+                fmt::format("an event loop cannot be made: {}. Allow more open files with {}",
+                            error.code().message(), kHowToRaiseDescriptors));
+        }
+    }
+    static Result<std::unique_ptr<Loop>> start(Disk& disk, BlockingPool& pool,
+                                               const std::string& name) {
+        TRY_ASSIGN(std::unique_ptr<Loop> loop, make(disk, pool));
+        auto run = [self = loop.get()] {
+            WaiterRegistry::current() = &self->registry;
+            self->context.run();
+        };
+        TRY_ASSIGN(loop->thread, start_thread(name, run));
+        return loop;
     }
 
     // Tracks the coroutines that are suspended on this loop. One that waits on a list inside its
@@ -163,15 +181,11 @@ struct Loop {
 class RealLoops final : public Loops {
   public:
     RealLoops(std::unique_ptr<ThreadPool> pool, std::unique_ptr<ThreadPool> bulk,
-              std::unique_ptr<Disk> disk, std::size_t io_loops)
+              std::unique_ptr<Disk> disk, std::unique_ptr<Loop> control)
         : pool_(std::move(pool)),
           bulk_(std::move(bulk)),
           disk_(std::move(disk)),
-          control_(std::make_unique<Loop>(*disk_, *pool_)) {
-        for (std::size_t i = 0; i < io_loops; ++i) {
-            io_.push_back(std::make_unique<Loop>(*disk_, *pool_));
-        }
-    }
+          control_(std::move(control)) {}
     RealLoops(const RealLoops&) = delete;
     RealLoops& operator=(const RealLoops&) = delete;
     ~RealLoops() override;
@@ -187,19 +201,20 @@ class RealLoops final : public Loops {
         return worlds;
     }
     World& worker(const std::string& name) override {
-        std::unique_ptr<Loop>& loop = workers_[name];
-        if (loop == nullptr) {
-            loop = std::make_unique<Loop>(*disk_, *pool_);
-            loop->start(name);
-        }
-        return loop->world;
+        if (const auto found = workers_.find(name); found != workers_.end())
+            return found->second->world;
+        auto loop = Loop::start(*disk_, *pool_, name);
+        if (loop) return workers_.emplace(name, std::move(*loop)).first->second->world;
+        LOG_WARN("runtime", "the control loop does the work of '{}', because {}", name,
+                 loop.error().context);
+        return control();
     }
+    Result<void> start_io_loops(std::size_t count);
     int run(Task<int> main, std::function<void(int)> on_signal) override;
 
   private:
     // All loops but the control loop.
     [[nodiscard]] std::vector<Loop*> with_threads() const;
-    void start_threads();
     void wait_signal();
     void stop();
 
@@ -246,8 +261,12 @@ void RealLoops::stop() {
     if (bulk_) bulk_->stop();
 }
 
-void RealLoops::start_threads() {
-    for (std::size_t i = 0; i < io_.size(); ++i) io_[i]->start("io-" + std::to_string(i));
+Result<void> RealLoops::start_io_loops(std::size_t count) {
+    while (io_.size() < count) {
+        TRY_ASSIGN(auto loop, Loop::start(*disk_, *pool_, fmt::format("io-{}", io_.size())));
+        io_.push_back(std::move(loop));
+    }
+    return {};
 }
 
 void RealLoops::wait_signal() {
@@ -267,7 +286,6 @@ int RealLoops::run(Task<int> main, std::function<void(int)> on_signal) {
         signals_.emplace(control_->context, SIGTERM, SIGINT, SIGHUP);
         wait_signal();
     }
-    start_threads();
     int exit_code = 0;
     asio::co_spawn(control_->world.executor, std::move(main),
                    [&](std::exception_ptr error, int code) {
@@ -295,18 +313,23 @@ Result<std::unique_ptr<Loops>> Loops::create(Options options) {
     const std::size_t computing = std::min(cores, options.pool_threads);
     auto pool = std::make_unique<ThreadPool>(options.pool_threads + computing, computing,
                                              options.pool_threads);
+    TRY(pool->started());
     std::unique_ptr<Disk> disk = std::make_unique<NoDisk>();
     std::unique_ptr<ThreadPool> bulk;
     if (!options.data_dir.empty()) {
         // Enough to keep a disk busy. More would only stand in its queue, in front of small writes.
         bulk = std::make_unique<ThreadPool>(cores + 1, 1);
+        TRY(bulk->started());
         // The umask sets the mode of the files that RocksDB creates.
         ::umask(S_IRWXG | S_IRWXO);
         TRY_ASSIGN(disk,
                    open_disk(options.data_dir, options.create_data_dir, pool.get(), bulk.get()));
     }
-    return std::make_unique<RealLoops>(std::move(pool), std::move(bulk), std::move(disk),
-                                       options.io_loops);
+    TRY_ASSIGN(auto control, Loop::make(*disk, *pool));
+    auto loops = std::make_unique<RealLoops>(std::move(pool), std::move(bulk), std::move(disk),
+                                             std::move(control));
+    TRY(loops->start_io_loops(options.io_loops));
+    return loops;
 }
 
 }  // namespace hamster::runtime::real

@@ -27,12 +27,13 @@ struct Options {
 // thread of its own.
 class Loops {
   public:
+    // Fails with kUnavailable if the process gets too few threads or descriptors.
     static Result<std::unique_ptr<Loops>> create(Options options);
     virtual ~Loops() = default;
     virtual World& control() = 0;
     virtual std::vector<World*> io() = 0;
     // Returns the loop whose thread has this name, and starts it at the first call. It runs until
-    // run() ends. Call it on the control loop.
+    // run() ends. If it cannot be started, the control loop stands in. Call it on the control loop.
     virtual World& worker(const std::string& name) = 0;
     // Available also without a data directory. When run() ends, it fails all pending I/O of the
     // guarded drives, the open data directories that have I/O threads of their own

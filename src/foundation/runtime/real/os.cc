@@ -32,6 +32,7 @@ Code code_of(int error) {
         case ENFILE:
         case ENOBUFS:
         case ENOMEM:
+        case EAGAIN:
         case ECONNREFUSED:
         case EHOSTUNREACH:
         case ENETUNREACH:

@@ -1,11 +1,10 @@
 #include "runtime/real/pool.h"
 
-#include <pthread.h>
-
 #include <utility>
 
 #include "base/assert.h"
 #include "runtime/real/priority.h"
+#include "runtime/real/shortage.h"
 
 namespace hamster::runtime::real {
 
@@ -13,16 +12,30 @@ ThreadPool::ThreadPool(std::size_t threads, std::size_t computing, std::size_t w
     : max_computing_(computing), max_waiting_(waiting) {
     HAMSTER_ASSERT(threads > 0 && computing > 0, threads, computing);
     for (std::size_t i = 0; i < threads; ++i) {
-        threads_.emplace_back([this] { run(); });
-        pthread_setname_np(threads_.back().native_handle(), "blocking");
+        auto thread = start_thread("blocking", [this] { run(); });
+        if (!thread) {
+            started_ = std::unexpected(std::move(thread).error());
+            return;
+        }
+        threads_.push_back(std::move(*thread));
     }
 }
 
 ThreadPool::~ThreadPool() { stop(); }
 
 void ThreadPool::post(std::move_only_function<void()> work, WorkKind kind) {
-    if (kind == WorkKind::kBackground || kind == WorkKind::kReads) {
-        post_apart(std::move(work), kind);
+    const bool reads = kind == WorkKind::kReads;
+    if (ThreadPool* const other = reads || kind == WorkKind::kBackground ? apart(reads) : nullptr) {
+        auto job = [reads, work = std::move(work)]() mutable {
+            if (reads) {
+                set_batch_scheduling(
+                    true);  // the loop keeps its core, and starts more reads meanwhile
+            } else {
+                lower_thread_priority();
+            }
+            work();
+        };
+        other->post(std::move(job), WorkKind::kWaits);
         return;
     }
     {
@@ -33,27 +46,14 @@ void ThreadPool::post(std::move_only_function<void()> work, WorkKind kind) {
     filled_.notify_one();
 }
 
-void ThreadPool::post_apart(std::move_only_function<void()> work, WorkKind kind) {
-    const bool reads = kind == WorkKind::kReads;
-    {
-        const std::lock_guard lock(mutex_);
-        if (stopping_) {  // it never runs
-            waits_.push_back({std::move(work), false, posted_++});
-            return;
-        }
-        auto& apart = reads ? reading_ : background_;
-        if (!apart)
-            apart = std::make_unique<ThreadPool>(reads ? kReadingThreads : kBackgroundThreads, 1);
-    }
-    auto job = [reads, work = std::move(work)]() mutable {
-        if (reads) {
-            set_batch_scheduling(true);  // the loop keeps its core, and starts more reads meanwhile
-        } else {
-            lower_thread_priority();
-        }
-        work();
-    };
-    (reads ? reading_ : background_)->post(std::move(job), WorkKind::kWaits);
+ThreadPool* ThreadPool::apart(bool reads) {
+    const std::lock_guard lock(mutex_);
+    if (stopping_) return nullptr;
+    auto& other = reads ? reading_ : background_;
+    if (!other)
+        other = std::make_unique<ThreadPool>(reads ? kReadingThreads : kBackgroundThreads, 1);
+    if (other->threads_.empty()) other.reset();
+    return other.get();
 }
 
 void ThreadPool::stop() {

@@ -29,12 +29,14 @@ class ThreadPool final : public BlockingPool {
     static constexpr std::size_t kReadingThreads = 16;
 
     // Of the `threads`, at most `computing` (at least 1) run CPU-bound jobs at a time, and at most
-    // `waiting` run jobs that block.
+    // `waiting` run jobs that block. It has fewer threads if the kernel refuses one: see started().
     ThreadPool(std::size_t threads, std::size_t computing, std::size_t waiting = SIZE_MAX);
     ThreadPool(const ThreadPool&) = delete;
     ThreadPool& operator=(const ThreadPool&) = delete;
     ~ThreadPool() override;
 
+    // Fails if a thread could not be started.
+    [[nodiscard]] const Result<void>& started() const { return started_; }
     void post(std::move_only_function<void()> work, WorkKind kind) override;
     // Joins the threads. Must not be called from one of them. Idempotent.
     void stop();
@@ -46,8 +48,9 @@ class ThreadPool final : public BlockingPool {
         std::uint64_t number = 0;  // in order of arrival
     };
     void run();
-    // Posts to background_ or reading_, which it creates when needed.
-    void post_apart(std::move_only_function<void()> work, WorkKind kind);
+    // Returns reading_ or background_, which it creates when needed. Returns null if that gets no
+    // thread, or if this pool stops.
+    ThreadPool* apart(bool reads);
     std::optional<Job> next();  // under mutex_
 
     const std::size_t max_computing_;
@@ -61,6 +64,7 @@ class ThreadPool final : public BlockingPool {
     std::size_t waiting_ = 0;
     bool stopping_ = false;
     std::vector<std::thread> threads_;
+    Result<void> started_;
     // Separate threads, because a thread cannot raise its priority again.
     std::unique_ptr<ThreadPool> background_;
     std::unique_ptr<ThreadPool> reading_;

@@ -50,11 +50,16 @@ DriveCalls::~DriveCalls() {
 
 Result<void> DriveCalls::attach(int directory) {
     directory_ = std::make_shared<Fd>(::fcntl(directory, F_DUPFD_CLOEXEC, 0));
-    if (!*directory_) return os_error(errno, path_);
+    if (!*directory_) return open_error(errno, path_);
     const std::string link = "/proc/self/fd/" + std::to_string(directory_->get());
     if (::access(link.c_str(), F_OK) == 0) anchor_ = link;
     measure_space();
     return {};
+}
+
+void DriveCalls::start_threads() {
+    for (ElasticThreadPool* const pool : {&threads_, &holding_, &low_, &reading_, &bulk_})
+        pool->start();
 }
 
 void DriveCalls::cut_off(std::string why) {
@@ -120,7 +125,10 @@ void DriveCalls::begin(Work work, CallKind kind, std::move_only_function<void(bo
         number = next_call_++;
         calls_[number].answer = std::move(answer);
     }
-    threads(kind).post([self = shared_from_this(), number, work = std::move(work), kind]() mutable {
+    ElasticThreadPool& pool = threads(kind);
+    pool.post([self = shared_from_this(), number, work = std::move(work), kind,
+               is_low = &pool == &low_]() mutable {
+        if (is_low) lower_thread_priority();  // the pool's first thread has not inherited it
         self->perform(number, std::move(work), kind);
     });
 }
@@ -226,15 +234,6 @@ Result<DiskSpace> DriveCalls::space() {
     }
     lock.lock();
     return space_;
-}
-
-MutableBytes scratch_buffer(std::size_t bytes, base::Buffer* large) {
-    constexpr std::size_t kMostKeptBytes = 4 << 20;
-    thread_local base::Buffer kept;
-    base::Buffer& buffer = bytes > kMostKeptBytes ? *large : kept;
-    if (buffer.capacity() < bytes) buffer = base::Buffer(bytes);
-    buffer.resize(bytes);
-    return buffer.writable();
 }
 
 }  // namespace hamster::runtime::real

@@ -25,6 +25,7 @@
 #include "runtime/real/drives/threads.h"
 #include "runtime/real/os.h"
 #include "runtime/real/priority.h"
+#include "runtime/real/shortage.h"
 #include "runtime/world.h"
 
 namespace hamster::runtime::real {
@@ -44,7 +45,7 @@ struct CallKind {
 
 inline constexpr CallKind kChangesSpace{.changes_space = true};
 
-// The most threads in the pools of one drive. They start only when calls wait for one.
+// The most threads in the pools of one drive. All but the first start only when calls wait for one.
 struct DriveThreads {
     std::size_t calls = 0;  // for each kind of call but large writes
     std::size_t bulk = 0;
@@ -67,6 +68,9 @@ class DriveCalls final : public std::enable_shared_from_this<DriveCalls> {
     // A path under /proc/self/fd that leads to the directory, whatever is later mounted at its
     // original path. Empty if there is no /proc.
     [[nodiscard]] const std::string& anchor() const { return anchor_; }
+
+    // Starts the first thread of each pool: ElasticThreadPool::start().
+    void start_threads();
 
     // These implement the methods of `Drive` with the same names.
     void guard(Micros limit) { limit_us_ = std::max<std::int64_t>(1, limit.count()); }
@@ -196,10 +200,21 @@ struct IoDispatcher {
         if (is_guarded()) return DriveCalls::run(calls, std::move(fn), kind);
         return run_blocking(pool, std::move(fn));
     }
-};
+    // Like run(), for an `fn` that opens files. It is repeated while it fails with kShortage.
+    template <class Fn>
+    Task<std::invoke_result_t<Fn>> run_opening(Fn fn) const {
+        return repeat(*this, std::move(fn));
+    }
 
-// Returns an aligned, thread-local scratch buffer, valid until the next use on this thread. A
-// buffer that is too large to be cached is stored in `large`.
-MutableBytes scratch_buffer(std::size_t bytes, base::Buffer* large);
+  private:
+    template <class Fn>
+    static Task<std::invoke_result_t<Fn>> repeat(IoDispatcher runner, Fn fn) {
+        while (true) {
+            auto done = co_await runner.run(fn);
+            if (done || done.error().code != kShortage) co_return done;
+            co_await wait_out_shortage(done.error().context);
+        }
+    }
+};
 
 }  // namespace hamster::runtime::real

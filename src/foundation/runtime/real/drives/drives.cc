@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <linux/btrfs.h>
 #include <poll.h>
-#include <pthread.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -47,6 +46,11 @@ class DrivePool final : public BlockingPool, public std::enable_shared_from_this
                 std::exchange(work, nullptr)();
             });
     }
+    void start_threads() {
+        calls->start_threads();
+        short_.start();
+        long_.start();
+    }
     void wait_idle() {
         short_.wait_idle();
         long_.wait_idle();
@@ -74,7 +78,10 @@ struct LinuxDrive final : Drive {
     [[nodiscard]] const Device& device() const override { return facts; }
     Disk& disk() override { return *files; }
     BlockingPool& pool() override { return *threads; }
-    void guard(Micros limit) override { calls->guard(limit); }
+    void guard(Micros limit) override {
+        threads->start_threads();
+        calls->guard(limit);
+    }
     [[nodiscard]] bool is_guarded() const override { return calls->is_guarded(); }
     void cut_off(std::string why) override { calls->cut_off(std::move(why)); }
     [[nodiscard]] std::string why_cut_off() const override { return calls->why_cut_off(); }
@@ -130,7 +137,7 @@ class WatchedDrives final : public LinuxDrives {
         std::string path;
         std::string mount_id;
     };
-    void start();
+    Result<void> start();
     Result<std::string> prepare_opening(std::string* path);
     void watch();
     void record_mount(const LinuxDrive& drive);
@@ -148,17 +155,21 @@ class WatchedDrives final : public LinuxDrives {
     bool is_stopped_ = false;
 };
 
-void WatchedDrives::start() {
+Result<void> WatchedDrives::start() {
     ::umask(S_IRWXG | S_IRWXO);  // the umask sets the mode of RocksDB's files
-    bulk_ = std::make_unique<ThreadPool>(usable_cores() + 1, 1);
-    watch_ = std::thread([this] { watch(); });
-    pthread_setname_np(watch_.native_handle(), "drive-watch");
+    auto bulk = std::make_unique<ThreadPool>(usable_cores() + 1, 1);
+    TRY(bulk->started());
+    TRY_ASSIGN(watch_, start_thread("drive-watch", [this] { watch(); }));
+    bulk_ = std::move(bulk);
+    return {};
 }
 
 // Drops the slashes at the end of `path`, and returns its key in `stuck_`.
 Result<std::string> WatchedDrives::prepare_opening(std::string* path) {
     if (path->empty() || path->contains('\0')) return fail(Code::kNotFound, "this is no path");
-    if (bulk_ == nullptr) start();
+    if (bulk_ == nullptr) {
+        TRY(start());
+    }
     while (path->size() > 1 && path->ends_with('/')) path->pop_back();
     // A path that hangs is not tried again, because each try would block another thread. The key
     // includes the mount, so a disk that is newly mounted there is tried.
@@ -201,7 +212,8 @@ Task<Result<std::shared_ptr<Drive>>> WatchedDrives::open(std::string path, bool 
     auto work = [drive, create, runner = IoDispatcher{pool_, bulk_.get(), drive->calls}] {
         return open_drive(drive, create, runner);
     };
-    auto opened = co_await DriveCalls::run(opening->calls, std::move(work), {});
+    const IoDispatcher opener{.calls = opening->calls};
+    auto opened = co_await opener.run_opening(std::move(work));
     if (!opened && opening->calls->is_cut_off()) {
         stuck_[place] = opening->calls;
         co_return fail(Code::kTimeout, path + " does not answer");
@@ -259,6 +271,7 @@ void WatchedDrives::watch() {
         const Time now = steady_now();
         for (const auto& one : living()) one->calls->watch(steady_now() - last > kLongestTurn);
         last = now;
+        ElasticThreadPool::start_refused_threads();
         pollfd change{.fd = mounts.get(), .events = POLLPRI, .revents = 0};
         if (::poll(&change, 1, 0) > 0) warn_of_detached();
     }

@@ -4,7 +4,6 @@
 #include "runtime/hang_watchdog.h"
 
 #include <fcntl.h>
-#include <pthread.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,6 +11,7 @@
 #include <thread>
 
 #include "runtime/real/drives/drives.h"
+#include "runtime/real/shortage.h"
 
 namespace hamster::runtime {
 
@@ -49,8 +49,8 @@ class ThreadHangWatchdog final : public HangWatchdog {
         turns_ = 0;
         answers_.reset();
         if (thread_.joinable()) return;
-        thread_ = std::thread([this] { run(); });
-        pthread_setname_np(thread_.native_handle(), "drive-deputy");
+        auto thread = real::start_thread("drive-deputy", [this] { run(); });
+        if (thread) thread_ = std::move(*thread);  // otherwise the next call tries again
     }
 
   private:
