@@ -1,6 +1,6 @@
 hamster_module(node
     SOURCES
-        addresses.cc set_aside.cc console_server.cc data_dir.cc initial_buckets.cc bucket_folders.cc cluster_formation.cc free_space_cache.cc front.cc hold.cc init.cc
+        addresses.cc set_aside.cc console_server.cc data_dir.cc initial_buckets.cc bucket_folders.cc budget.cc cluster_formation.cc free_space_cache.cc front.cc hold.cc init.cc
         level_promise.cc node.cc recover.cc space_reserve.cc root_marks.cc root_sessions.cc saved_flags.cc sealing.cc sizes.cc stop_check.cc
         failed_disk.cc lost_vote.cc spares.cc transfer_jobs.cc upkeep.cc version.cc startup_wait.cc service.cc
         disks/disk_supervisor.cc disks/control_sockets.cc disks/node_disks.cc disks/node_disks_status.cc disks/open_disk.cc
@@ -16,7 +16,7 @@ set_source_files_properties(version.cc PROPERTIES
 hamster_test(node
     SOURCES
         addresses_test.cc admin_cost_test.cc admin_race_test.cc admin_rights_test.cc data_dir_test.cc
-        alerting_test.cc
+        alerting_test.cc budget_test.cc
         callers_test.cc cold_rows_test.cc damaged_index_test.cc unverified_leader_test.cc floor_test.cc jobs_test.cc known_damage_test.cc
         node_test.cc space_reserve_test.cc saved_flags_test.cc service_test.cc disks/rules_test.cc history/histories_test.cc
         spares_test.cc state_verdict_test.cc sessions_test.cc webhooks_test.cc)

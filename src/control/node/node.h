@@ -42,6 +42,7 @@ struct Backend;
 namespace hamster::reconcile {
 class Reconciler;
 }  // namespace hamster::reconcile
+#include "runtime/real/limits.h"
 #include "runtime/stop.h"
 #include "transfer/context.h"
 
@@ -129,6 +130,7 @@ struct Options {
     // Returns the event loop with this name, for work that should not run on the control loop. If
     // it is empty, that work runs on the control loop all the same, through the same handovers.
     std::function<runtime::World*(const std::string&)> worker_loop;
+    runtime::real::TaskLimit task_limit;
     std::uint64_t descriptor_limit = 0;                // of the process; 0: not known
     std::uint64_t (*count_descriptors)() = nullptr;    // returns how many are open; may block
     runtime::Micros drain = std::chrono::seconds(30);  // for requests under way at stop()
@@ -154,10 +156,6 @@ void fit_to_disk(Options* options, std::uint64_t total_bytes);
 // Returns how much of a disk of this size shards may use, on a node with several disks
 // (proto::Disk::capacity_bytes). Pure.
 std::uint64_t shard_capacity_of(std::uint64_t total_bytes);
-
-// Divides the process's limit of `most` file descriptors among its parts, so that none can starve
-// another. Pure.
-void fit_to_descriptors(Options* options, std::uint64_t most);
 
 // Sizes the caches for a process that may use `memory_bytes`. Pure.
 void fit_to_memory(Options* options, std::uint64_t memory_bytes);

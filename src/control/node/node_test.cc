@@ -562,18 +562,5 @@ TEST(Sizes, BodiesGetMemoryByCoresAndDisks) {
     EXPECT_EQ(bodies_mib(16, 32, 12), 2048U);
 }
 
-TEST(Sizes, NoPartTakesTheDescriptorsOfAnother) {
-    for (std::uint64_t most = 256; most <= (1U << 20U); most += most / 3) {
-        Options options;
-        fit_to_descriptors(&options, most);
-        const auto tables = static_cast<std::uint64_t>(2 * options.meta.store.open_tables +
-                                                       options.shards.open_tables);
-        const std::uint64_t used = tables + 2 * options.shards.open_segments +
-                                   static_cast<std::uint64_t>(options.max_connections);
-        EXPECT_LE(used + 32, most);
-        EXPECT_GE(used, std::min<std::uint64_t>(most / 2, 20'000));
-    }
-}
-
 }  // namespace
 }  // namespace hamster::node

@@ -9,6 +9,7 @@
 #include "base/reached.h"
 #include "node/blocked_member.h"
 #include "node/bucket_folders.h"
+#include "node/budget.h"
 #include "node/cluster_formation.h"
 #include "node/disks/accepted_loss.h"
 #include "node/disks/control_sockets.h"
@@ -191,6 +192,7 @@ Task<Result<void>> ServiceImpl::open_disks() {
         co_await put_folders_back(options_.disks);
     CO_TRY_ASSIGN(set_, opened);
     options_.disks.set = set_.get();
+    CO_TRY(check_limits(options_, set_->members().size()));  // it may have more than were named
     for (const disks::UnusedPath& unused : set_->unused_paths()) {
         LOG_WARN("disks", "{} is not used: {}", unused.path, unused.why);
     }
@@ -288,6 +290,7 @@ Task<Result<void>> ServiceImpl::open_node() {
     Options options = options_;
     options.shards.accept_lost_segments = *accepts;
     fit_to_machine(&options, set_->members().size());
+    fit_to_limits(&options, set_->members().size());
     CO_TRY_ASSIGN(
         node_, co_await Node::open(set_->world(), process_.io, process_.keys, std::move(options)));
     has_opened_ = true;

@@ -1,4 +1,4 @@
-// Derives a node's file sizes, caches and limits from its disks, memory, cores and descriptors, for
+// Derives a node's file sizes, caches and limits from its disks, memory and cores, for
 // the fit_to_*() functions of node.h. A segment is a large file that holds many shards, the reserve
 // file is ballast that is released when the disk fills up, and a body is object data.
 #include <algorithm>
@@ -46,21 +46,6 @@ std::uint64_t shard_capacity_of(std::uint64_t total_bytes) {
     const std::uint64_t taken = sized.shards.reserve_bytes + sized.reserve_file_bytes +
                                 sized.shards.small_segment_bytes + 2 * sized.meta.wal_file_bytes;
     return std::max(total_bytes - std::min(total_bytes, taken), total_bytes / 8);
-}
-
-// Connections get three eighths, segment files a quarter (two for each) and the tables of RocksDB
-// three sixteenths: there are two stores, and a third one while a snapshot arrives. The rest is for
-// the logs, the loops, other nodes, the admin endpoint and the console.
-void fit_to_descriptors(Options* options, std::uint64_t most) {
-    const auto tables = static_cast<int>(std::clamp<std::uint64_t>(most / 16, 20, 512));
-    options->shards.open_tables = tables;
-    options->meta.store.open_tables = tables;
-    options->shards.open_segments = std::clamp<std::uint64_t>(most / 8, 8, 8192);
-    options->max_connections =
-        static_cast<std::int64_t>(std::clamp<std::uint64_t>(most / 8 * 3, 8, 10'000));
-    options->console_connections =
-        static_cast<std::int64_t>(std::clamp<std::uint64_t>(most / 32, 8, 256));
-    options->body_links = std::min<std::uint64_t>(most / 32, 4096);
 }
 
 // A small share: a machine may run a node for each of its disks, and what is not in these caches is

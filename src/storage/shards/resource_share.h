@@ -9,6 +9,9 @@
 
 namespace hamster::shards {
 
+// RocksDB takes no lower limit of open files. It includes ten that are not tables.
+inline constexpr int kLeastTables = 20;
+
 struct ResourceShare {
     std::size_t open_segments = 0;
     std::uint64_t cache_bytes = 0;
@@ -20,7 +23,6 @@ struct ResourceShare {
 
 inline ResourceShare share_of(const Options& options, std::size_t stores) {
     constexpr std::uint64_t kMiB = 1ULL << 20U;
-    constexpr int kLeastTables = 20;  // RocksDB takes no fewer
     stores = std::max<std::size_t>(stores, 1);
     const std::uint64_t cache = options.index_cache_bytes;
     return {

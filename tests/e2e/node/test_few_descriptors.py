@@ -3,15 +3,20 @@ connections leave the stores their files."""
 
 import os
 import pathlib
+import re
 import resource
 import shutil
 import socket
 import struct
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 import hamster_process
 import pytest
 import xxhash
 from s3_client import Client
+from several_disks import check, fill, node_on, refusal
+from steady_load import PatientClient
 
 from cluster import wait_for
 
@@ -118,3 +123,58 @@ def test_connections_leave_room(limited):
     client = Client(limited.port)
     for number in range(OBJECTS):
         assert client.request("GET", f"/few/{number}")[2] == body
+
+
+def test_too_few_descriptors_refuse_the_start(tmp_path):
+    with node_on(tmp_path, 4) as node:
+        node.prefix = ["prlimit", "--nofile=200"]
+        said = refusal(node, "-init")
+        assert "LimitNOFILE" in said
+        assert not any(os.path.exists(path) for path in node.paths)
+        node.prefix[1] = "--nofile=" + re.findall(r"4 disks needs (\d+) open files", said)[0]
+        node.found()
+        fill(node)
+        check(node)
+        assert "work waits" not in node.log()
+
+
+@pytest.mark.full
+def test_disks_that_are_not_named_count_too(tmp_path):
+    with node_on(tmp_path, 4) as node:
+        node.found()
+        assert node.stop() == 0
+        node.flags = ["-same-device"]
+        node.prefix = ["prlimit", "--nofile=200"]
+        assert "a node with 4 disks needs" in refusal(node)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("disks", [1, 4])
+def test_work_waits_for_descriptors_and_no_disk_is_blamed(tmp_path, monkeypatch, disks):
+    """The load fills several segments and files of the log, which the node cannot open."""
+    settings = "files=4MiB,disk=1GiB,probe=100ms,hang=5s"
+    monkeypatch.setitem(hamster_process.MORE_ENVIRONMENT, "HAMSTER_TEST_SETTINGS", settings)
+    with node_on(tmp_path, disks) as node, ThreadPoolExecutor(1) as pool:
+        node.found()
+        client = PatientClient([node], 0)
+        assert client.request("PUT", "/box")[0] == 200
+        body = os.urandom(100_000)
+        padding = {"x-amz-meta-padding": "p" * 1900}
+
+        def write():
+            for n in range(2500):
+                sent = body if n % 10 == 0 else b""
+                assert client.request("PUT", f"/box/k{n}", None, padding, sent)[0] == 200
+
+        limit = resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE)
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (0, limit[1]))
+        written = pool.submit(write)
+        wait_for(node.log, lambda: "work waits for a resource" in node.log())
+        time.sleep(17)  # longer than a probe or a call may take
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, limit)
+        written.result()
+        for n in range(0, 2500, 10):
+            assert client.request("GET", f"/box/k{n}")[2] == body
+        blame = "is out of use|no current copy|disk_down|disk_failed|stops taking writes|degraded"
+        assert not re.search(blame, node.log()), node.log()
+        assert node.stop() == 0

@@ -24,6 +24,7 @@
 #include "cli/serve_options.h"
 #include "cli/system_facts.h"
 #include "cli/text/first_commands.h"
+#include "node/budget.h"
 #include "node/failed_disk.h"
 #include "node/service.h"
 #include "runtime/real/cgroup.h"
@@ -136,21 +137,33 @@ void forbid_cores() {
     if (!is_limited || !filter) LOG_INFO("cli", "a core dump of this process could hold keys");
 }
 
-void fit_to_process(node::Options* options) {
+Result<void> fit_to_process(node::Options* options) {
     const auto machine_bytes = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
     options->machine = {runtime::real::memory_limit(static_cast<std::uint64_t>(machine_bytes)),
                         runtime::real::usable_cores()};
     node::fit_to_memory(options, options->machine.memory_bytes);
-    const std::int64_t usual = options->max_connections;
-    const std::uint64_t most = runtime::real::raise_descriptor_limit();
-    node::fit_to_descriptors(options, most);
-    options->descriptor_limit = most;
+    options->task_limit = runtime::real::task_limit();
+    options->descriptor_limit = runtime::real::raise_descriptor_limit();
     options->count_descriptors = runtime::real::count_descriptors;
-    if (options->max_connections >= usual) return;
-    LOG_WARN("cli",
-             "this process may open only {} files: it takes {} connections at most. LimitNOFILE "
-             "(systemd) or `ulimit -Hn` sets more",
-             most, options->max_connections);
+    const std::size_t disks = options->disks.paths.size();
+    TRY(node::check_limits(*options, disks));
+    const std::int64_t usual = options->max_connections;
+    node::fit_to_limits(options, disks);
+    if (options->max_connections < usual) {
+        LOG_WARN(
+            "cli",
+            "this process may open only {} files: it takes {} connections at most. LimitNOFILE "
+            "(systemd) or `ulimit -Hn` sets more",
+            options->descriptor_limit, options->max_connections);
+    }
+    if (const std::size_t all = runtime::real::machine_cores(); options->machine.cores < all) {
+        LOG_INFO("cli",
+                 "this node starts threads for {} of its {} cores, because it may have only {} "
+                 "tasks and {} open files",
+                 options->machine.cores, all, options->task_limit.available(),
+                 options->descriptor_limit);
+    }
+    return {};
 }
 
 // A node with several disks has "spare" control sockets outside of them. One without these removes
@@ -256,7 +269,7 @@ Exit run_serve_with(const Args& args, Terminal& terminal, const ServeHooks& hook
     }
     TRY(value_or_exit(kExitFailed,
                       hooks.adjust ? hooks.adjust(&random, &*options) : Result<void>{}));
-    fit_to_process(&*options);
+    TRY(value_or_exit(kExitFailed, fit_to_process(&*options)));
     options->system = system_facts();
     for (const EffectiveSetting& setting : effective_settings(args, options)) {
         if (setting.source != "default") options->settings[setting.name] = setting.value;

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "meta/schema/disks.h"
+#include "node/budget.h"
 #include "node/disks/rules.h"
 #include "node/startup_wait.h"
 #include "objects/data_path.h"
@@ -166,6 +167,9 @@ Task<Result<proto::Disk>> NodeDisks::add(NewDisk disk) {
             Code::kTooLarge,
             fmt::format("a node has {} disks at most: replace one, or start another node",
                         meta::kMaxDisks));
+    }
+    if (!disk.replaces) {  // The next start would be refused.
+        CO_TRY(check_limits(*options_, set_->members().size() + 1));
     }
     // Until update_rows() has let go of a removed disk, the set would take it back as what it was.
     const auto is_removed = [&self](const auto& supervised) {
