@@ -1,45 +1,19 @@
-"""The pages of docs/recipes, block by block as they are written, with the real programs.
+"""The recipes that have a page of their own, with the real programs."""
 
-Each test boots a Debian 13 of its own, with Hamster as the service that the first pages leave. No
-route leads out of its network, so no program can report usage or ask a cloud for credentials.
-"""
-
-import dataclasses
 import io
 import json
 import random
 import re
-import shlex
-import subprocess
 import tarfile
-import textwrap
 from hashlib import sha256
 from pathlib import Path
 
 import pytest
-from debian_machine import DebianMachine
-from hamster_process import BINARY, MORE_ENVIRONMENT, ROOT, wait_for
+from hamster_process import wait_for
+from recipe_reader import RECIPES, Reader, blocks_of, booted, staged
 
 pytestmark = [pytest.mark.full, pytest.mark.long]
 
-RECIPES = Path(ROOT, "docs", "recipes")
-EXAMPLE_TIME = "2026-11-22T14:30Z"
-INSTALL = """
-ip address add 10.0.0.1/32 dev lo
-PREFIX=/usr /dist/install
-cd /etc/hamster
-openssl req -x509 -newkey rsa:2048 -nodes -days 825 -subj /CN=server \\
-  -addext basicConstraints=critical,CA:FALSE \\
-  -addext subjectAltName=IP:10.0.0.1,IP:127.0.0.1 -keyout key.pem -out cert.pem
-chown hamster: key.pem cert.pem
-sed -i 's/^s3 = .*/s3 = :9000/; s/^#tls-/tls-/' hamster.conf
-echo HAMSTER_TEST_SETTINGS={settings} >> hamster.env
-systemctl start hamster
-systemd-run -p StandardOutput=file:/root/refused hamster trace -status 403
-mkdir -p /srv/files/notes
-echo hello > '/srv/files/notes/a b+ü.txt'
-head -c 12M /dev/urandom > /srv/files/large
-"""
 THIEF = """
 import sys, boto3, botocore.exceptions
 key, secret, bucket, prefix = sys.argv[1:]
@@ -81,96 +55,23 @@ session.close()
 """
 
 
-@dataclasses.dataclass
-class Block:
-    language: str
-    text: str
-    path: str  # the last code span before it: the name of a file
-    prints: str = ""
-
-
-def blocks_of(page, heading):
-    section = (RECIPES / page).read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    blocks = []
-    for before, language, text in re.findall(r"(?ms)(.*?)^ *```(\w*)\n(.*?)^ *```$", section):
-        if language == "text":
-            blocks[-1].prints = textwrap.dedent(text)
-        else:
-            paths = re.findall(r"`([\w/.-]+\.\w+)`", before) or [""]
-            blocks.append(Block(language, textwrap.dedent(text), paths[-1]))
-    assert blocks, heading
-    return blocks
-
-
-def assert_prints(shown, printed):
-    """Times, sizes and ids differ from run to run. `...` stands for what the page leaves out."""
-
-    def general(text):
-        return " ".join(re.sub(r"[\w.-]*\d[\w.-]*( [KMG]?i?B\b)?", "0", text).split())
-
-    rest = general(printed)
-    for piece in shown.split("..."):
-        _, found, rest = rest.partition(general(piece)) if piece.strip() else ("", True, rest)
-        assert found, f"the page shows\n{piece}\nbut it has printed\n{printed}"
-
-
 def usage(figure):
     """Expands, in the shell, to a figure of the only bucket."""
     code = f"import json, sys; print(json.load(sys.stdin)['buckets'][0]['{figure}'])"
     return f'$(hamster usage -json | python3 -c "{code}")'
 
 
-class Operator:
-    """Follows one page in a root shell, whose variables last from block to block."""
+class Operator(Reader):
+    """Of a recipe that has a page and a policy of its own."""
 
     def __init__(self, machine, page):
-        self.machine, self.page = machine, page
-        self.values = {"THE_PASSWORD": "correct-horse"}
-        self.with_key = []  # the blocks that give the program its key pair
+        super().__init__(machine, page)
         self.follow("Set up Hamster")
         policy, commands = blocks_of(page, "Set up Hamster")
         self.policy = policy.text
         self.user = policy.path.removesuffix(".json")
         self.bucket, self.prefix = re.search(r":::([\w-]+)/(\w+/)\*", policy.text).groups()
         assert f"hamster protect {self.bucket} " in commands.text
-
-    def run(self, text):
-        return self.machine.run(
-            "export HOME=/root LANG=C.UTF-8 AWS_EC2_METADATA_DISABLED=true\n"
-            "touch ~/.shell; . ~/.shell; cd; exec 2>&1\n"
-            f"{text}\n"
-            "{ export -p; declare -p URL 2> /dev/null || true; } > /root/.shell"
-        )
-
-    def succeeds(self, text):
-        return self.run(f"bash -ec {shlex.quote(text)} && echo yes || echo no").endswith("yes\n")
-
-    def write(self, path, text, how=">"):
-        self.run(f"mkdir -p $(dirname {path}); printf %s {shlex.quote(text)} {how} {path}")
-
-    def hamster(self, words):
-        return json.loads(self.machine.run(f"hamster {words} -json"))
-
-    def do(self, block):
-        text = block.text
-        for placeholder, value in self.values.items():
-            text = re.sub(rf"\b{placeholder}\b", value, text)
-        if block.language not in ("", "sql"):
-            self.write(block.path, text, ">>" if block.language == "python" else ">")
-            return ""
-        if block.language == "sql":
-            text = f"clickhouse {shlex.quote(text)}"
-        printed = self.run(re.sub(r"(?m)^hamster restore .*", r"\g<0> -force", text))
-        print(text, printed, sep="")
-        assert_prints(block.prints, printed)
-        for name, value in re.findall(r"(?m)^(access_key_id|secret_access_key) +(\S+)", printed):
-            self.values[f"THE_{name.upper()}"] = value
-        return printed
-
-    def follow(self, heading, page=None):
-        blocks = blocks_of(page or self.page, heading)
-        self.with_key += [block for block in blocks if "THE_SECRET_ACCESS_KEY" in block.text]
-        return "".join(self.do(block) for block in blocks)
 
     def needs_each_action(self, work, **checks):
         """`work` succeeds with the policy, and fails if any one action is missing. A check that
@@ -209,36 +110,24 @@ class Operator:
 
     def is_robbed(self):
         """A thief wipes the data, and the operator replaces the key."""
-        then = self.hamster("status")["time"]
-        wait_for("the clock", lambda: self.hamster("status")["time"] > then)
-        self.values |= {EXAMPLE_TIME: then, "BUCKET": self.bucket, "USER": self.user}
-        pair = "{THE_ACCESS_KEY_ID} {THE_SECRET_ACCESS_KEY}".format(**self.values)
-        self.run(f"python3 -c {shlex.quote(THIEF)} {pair} {self.bucket} {self.prefix}")
-        assert "ransom-note" in self.follow("Replace a stolen key", "README.md")
-        for block in self.with_key:
-            self.do(block)
+        self.note_the_time()
+        self.run_with_the_key(THIEF, self.bucket, self.prefix)
+        assert "ransom-note" in self.replace_the_key(self.bucket, self.user)
 
 
 @pytest.fixture(scope="module")
 def dist(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("dist")
-    subprocess.run([Path(ROOT, "packaging", "stage"), folder, BINARY], check=True)
-    return folder
+    return staged(tmp_path_factory.mktemp("dist"))
 
 
 @pytest.fixture
 def machine(tmp_path, dist):
-    made = DebianMachine(tmp_path / "machine", dist, release="13-recipes")
-    try:
-        made.boot()
-        made.run(INSTALL.format(settings=MORE_ENVIRONMENT["HAMSTER_TEST_SETTINGS"]))
+    with booted(tmp_path, dist) as made:
         yield made
-    finally:
-        made.switch_off()
 
 
 def test_every_page_has_a_test():
-    pages = {page.stem for page in RECIPES.glob("*.md")} - {"README"}
+    pages = {page.stem for page in RECIPES.glob("*.md")} - {"README", "backup-programs"}
     assert {f"test_{page}" for page in pages} <= set(globals())
 
 
