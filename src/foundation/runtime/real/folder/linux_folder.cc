@@ -4,6 +4,7 @@
 #include <linux/magic.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -30,13 +31,26 @@ bool is_sync_unsupported(int error) {
     return error == EINVAL || error == ENOTSUP || error == ENOSYS;
 }
 
+// Returns the magic number, or 0 if that cannot be found out.
+std::uint32_t file_system_magic(const Fd& file) {
+    struct statfs system{};
+    return ::fstatfs(file.get(), &system) == 0 ? static_cast<std::uint32_t>(system.f_type) : 0;
+}
+
+// Like fsync(). Linux's ntfs3 writes no journal, and its fsync() stores directory entries without
+// the new files and directories that they name. After a crash, only Windows can repair that. So
+// there the whole file system is written first.
+int sync_in_folder(const Fd& file) {
+    constexpr std::uint32_t kNtfs3Magic = 0x7366746E;
+    if (file_system_magic(file) == kNtfs3Magic && ::syncfs(file.get()) != 0) return -1;
+    return ::fsync(file.get());
+}
+
 // On these, syncing a directory does not complete a rename. FAT keeps the size and the first
 // cluster of a file in its entry, which a rename creates empty and only a sync of the file fills.
 // Linux's SMB client sends the server nothing for a directory.
 bool needs_file_sync_after_rename(const Fd& directory) {
-    struct statfs system{};
-    if (::fstatfs(directory.get(), &system) != 0) return false;
-    const auto type = static_cast<std::uint32_t>(system.f_type);
+    const std::uint32_t type = file_system_magic(directory);
     return type == MSDOS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC;
 }
 
@@ -114,7 +128,7 @@ Result<void> FolderRoot::make_with_parents() const {
             return failed_at(error, "make directory " + part, parent, W_OK | X_OK);
         }
         const auto above = open_below(AT_FDCWD, parent, O_RDONLY | O_DIRECTORY);
-        if (above && ::fsync(above->get()) != 0) {
+        if (above && sync_in_folder(*above) != 0) {
             const int error = errno;
             if (!is_sync_unsupported(error)) return folder_error(error, "sync " + parent);
         }
@@ -167,7 +181,7 @@ Result<std::vector<Folder::Entry>> FolderRoot::list_files(const std::string& dir
 
 Result<void> FolderRoot::sync_dir(const std::string& directory) const {
     const auto opened = open_inside(directory, O_RDONLY | O_DIRECTORY);
-    if (opened && ::fsync(opened->get()) == 0) return {};
+    if (opened && sync_in_folder(*opened) == 0) return {};
     const int error = opened ? errno : opened.error();
     if (opened && is_sync_unsupported(error)) return {};
     return failed(error, "sync directory " + directory, directory, R_OK | X_OK);
@@ -185,7 +199,7 @@ Result<void> FolderRoot::rename(const std::string& from, const std::string& to) 
     // file, or while a virus scanner has it open. Then its server alone decides when to flush.
     const auto file = open_inside(to, O_WRONLY | O_NOFOLLOW);
     if (!file && (file.error() == EACCES || file.error() == EBUSY)) return {};
-    if (file && ::fsync(file->get()) == 0) return {};
+    if (file && sync_in_folder(*file) == 0) return {};
     const int error = file ? errno : file.error();
     if (is_sync_unsupported(error)) return {};
     return folder_error(error, "sync " + to);
@@ -266,7 +280,7 @@ Result<bool> FileInSteps::write_step(const FolderRoot& root) {
             return false;
         return failure(errno);
     }
-    if (::fsync(fd.get()) != 0 && !is_sync_unsupported(errno)) return failure(errno);
+    if (sync_in_folder(fd) != 0 && !is_sync_unsupported(errno)) return failure(errno);
     (void)::posix_fadvise(fd.get(), 0, 0, POSIX_FADV_DONTNEED);
     if (::close(fd.release()) != 0) return failure(errno);
     return true;
