@@ -61,10 +61,12 @@ class DeviceFile:
         self.counts()
         stack.callback(run, "umount", "-l", image)
 
-    def power_on(self, dice: random.Random) -> None:
+    def power_on(self, dice: random.Random, keeps_parts: bool = True) -> None:
         # A block is never torn, as on a disk with physical sectors of 4 KiB. XFS does not always
         # mount again when one of its own is.
         kept = dice.choice([(0, MIB), (0.5, MIB), (0.5, BLOCK), (0.95, BLOCK)])
+        if not keeps_parts:
+            kept = 0, MIB
         self.ask("power_on", *kept, dice.getrandbits(32))
 
     def tell(self, *command: object) -> None:

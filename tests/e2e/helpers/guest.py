@@ -21,7 +21,7 @@ import random
 import shlex
 import shutil
 import subprocess
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Self
@@ -172,8 +172,10 @@ class Guest:
         dice: random.Random,
         during: str = "",
         flushes: Mapping[str, int] | None = None,
+        losing_all: Collection[str] = (),
     ) -> None:
-        """Loses the guest's memory, and all or a part of what its disks had not flushed.
+        """Loses the guest's memory, and all or a part of what its disks had not flushed. The
+        disks in `losing_all` keep no part.
 
         The script `during` starts first. Each disk in `flushes` completes that many more flushes,
         and stops just before the next. The guest ends when all of these have stopped."""
@@ -190,8 +192,8 @@ class Guest:
         for disk in others:
             disk.hear()
         self._kill()
-        for disk in self.disks.values():
-            disk.power_on(dice)
+        for name, disk in self.disks.items():
+            disk.power_on(dice, keeps_parts=name not in losing_all)
 
     def _kill(self) -> None:
         if self._qemu is None:
