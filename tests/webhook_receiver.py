@@ -104,7 +104,7 @@ class _Server(http.server.ThreadingHTTPServer):
 class Receiver:
     """`tls`: the files of a certificate for localhost, and of its key."""
 
-    def __init__(self, tls=None, path="/events", is_up=True):
+    def __init__(self, tls=None, path="/events", is_up=True, address="127.0.0.1"):
         self.status, self.headers, self.body = 200, {}, b""
         self.delay_s = 0
         self.hangs = False
@@ -116,8 +116,8 @@ class Receiver:
         if tls:
             self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             self.tls.load_cert_chain(*tls)
-        self.port = free_port()
-        self.origin = f"https://localhost:{self.port}" if tls else f"http://127.0.0.1:{self.port}"
+        self.address, self.port = address, free_port()
+        self.origin = f"https://localhost:{self.port}" if tls else f"http://{address}:{self.port}"
         self.url = self.origin + path
         self._server = None
         self._changed = threading.Condition()
@@ -125,7 +125,7 @@ class Receiver:
             self.up()
 
     def up(self):
-        self._server = _Server(("127.0.0.1", self.port), _Handler)
+        self._server = _Server((self.address, self.port), _Handler)
         self._server.receiver = self
         threading.Thread(target=self._server.serve_forever, args=[0.05], daemon=True).start()
 

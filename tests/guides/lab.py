@@ -10,10 +10,9 @@ from pathlib import Path
 
 from debian_machine import checked
 from hamster_process import BINARY, ROOT
-from network_namespace import NetworkNamespace
 
 from . import first_pages
-from .machine import Machine
+from .machine import Machine, new_switch
 from .page import Page
 
 # A .deb, or a folder that has one: it is installed in place of the binary under test.
@@ -82,12 +81,7 @@ class Lab:
         home.mkdir()
         with saved("dist", make_dist) as dist:
             copy(dist, home / "dist")
-        self.network = NetworkNamespace()
-        self.network.ip(
-            "link add name switch type bridge",
-            "address add 10.0.0.254/24 dev switch",
-            "link set switch up",
-        )
+        self.network = new_switch()
 
     def _plug_in(self):
         number = len(self.machines) + 1

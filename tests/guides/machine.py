@@ -35,6 +35,17 @@ OF_ROOT = {"HOME": "/root", "USER": "root", "LANG": "C.UTF-8", "AWS_EC2_METADATA
 STOP_AT_FAILURE = "trap 'failed=$?; trap - ERR; return $failed' ERR\n"
 
 
+def new_switch():
+    """The network that machines are plugged into. The test itself has 10.0.0.254 in it."""
+    network = NetworkNamespace()
+    network.ip(
+        "link add name switch type bridge",
+        "address add 10.0.0.254/24 dev switch",
+        "link set switch up",
+    )
+    return network
+
+
 class Disk:
     """A loop device on a sparse file. The kernel frees it when nobody has it open any more."""
 
@@ -90,10 +101,13 @@ class Shell:
 class Machine:
     """Debian 13, named nNUMBER, at 10.0.0.NUMBER. Its disks are /dev/sdb, /dev/sdc and so on."""
 
+    RELEASE = "guides"  # its files are those of build/debian-RELEASE
+    AT_BOOT = ""  # lines that run before systemd
+
     def __init__(self, home, number, dist, switch):
         self.home, self.name, self.address = home, f"n{number}", f"10.0.0.{number}"
         self.network = NetworkNamespace()
-        self.debian = DebianMachine(home, dist, "guides", self.network)
+        self.debian = DebianMachine(home, dist, self.RELEASE, self.network)
         self.disks, self.shell = {}, None
         (home / "disks").mkdir()
         switch.ip(
@@ -181,6 +195,7 @@ class Machine:
             + "".join(disk.mknod for disk in self.disks.values())
             + NO_START_LIMIT
             + BEFORE_SYSTEMD
+            + self.AT_BOOT
         )
         self.new_shell()
 

@@ -35,14 +35,13 @@ services:
       timeout: 10s
       retries: 3
       start_period: 5m
-    restart: unless-stopped
+    # Podman 5.4 starts only containers with this policy after a reboot.
+    restart: always
     # Requests under way may finish for up to 30 s.
     stop_grace_period: 60s
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
-    ulimits:
-      nofile: {soft: 65536, hard: 65536}
     logging:
       driver: json-file
       options: {max-size: 20m, max-file: "5"}

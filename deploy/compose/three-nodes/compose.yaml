@@ -9,14 +9,13 @@ name: hamster-cluster
 x-proxy-address: &proxy-address 10.213.87.2
 
 x-service: &service
-  restart: unless-stopped
+  # Podman 5.4 starts only containers with this policy after a reboot.
+  restart: always
   # Requests under way may finish for up to 30 s.
   stop_grace_period: 60s
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  ulimits:
-    nofile: {soft: 65536, hard: 65536}
   logging:
     driver: json-file
     options: {max-size: 20m, max-file: "5"}

@@ -1,5 +1,5 @@
 # Ways in which projects start MinIO. Nothing here knows of Hamster: test_development_image.py runs
-# each with MinIO, and with the image for development. A named volume belongs to root.
+# each with Compose on Podman: with MinIO, and with the image for development.
 #   x-pair   the key pair of root, if it is not minioadmin, minioadmin
 #   x-init   what a second container does with MinIO's mc, once the health check has passed
 #   x-inside the same, with the programs of the image itself
@@ -99,11 +99,10 @@ services:
     command: >-
       -c "useradd -G root -u 1234 me; mkdir -p /data/app && chown -R me /data && exec su - me -s /bin/sh -c
       'MINIO_ROOT_USER=admin MINIO_ROOT_PASSWORD=password MINIO_UPDATE=off exec /opt/bin/minio server --address :9000 --quiet /data'"
-    volumes: ["data:/data", "etc:/etc"]
     healthcheck: *live
     x-pair: admin password
     x-init: mc stat store/app
-    x-exit: -15  # su ends itself with the signal that it has passed on
+    x-exit: 143  # su reports the signal that it has passed on
 
   flags-of-older-releases:
     <<: *usual

@@ -1,21 +1,20 @@
-"""The image for development, in the place of MinIO's. Each container has a network of its own."""
+"""The image for development, in the place of MinIO's, with Compose on Podman."""
 
 import contextlib
 import json
 import os
 import re
-import shlex
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 import yaml
-from hamster_process import ROOT
-from image import PACKAGING, Image, architecture, output, version
+from compose import Project
+from guides.engine import running
+from hamster_process import MORE_ENVIRONMENT, ROOT
+from image import PACKAGING, Image, output, version
 from licences import assert_licences_in
-from network_namespace import NetworkNamespace
-from webhook_receiver import Receiver
 
 from cluster import LIMIT_S, wait_for
 
@@ -24,7 +23,7 @@ pytestmark = [
     pytest.mark.skipif(os.geteuid() != 0, reason="only root can unpack files of other users"),
 ]
 SET_UPS = yaml.safe_load(Path(__file__).with_name("minio_set_ups.yaml").read_text())["services"]
-OF_MINIO = {f"/usr/bin/{name}": Path(ROOT, "build", name, "bin", name) for name in ("minio", "mc")}
+OF_MINIO = {name: Path(ROOT, "build", name, "bin", name) for name in ("minio", "mc")}
 QUIET = {"MINIO_UPDATE": "off", "MINIO_CALLHOME_ENABLE": "off", "MC_UPDATE": "off"}
 PLAIN = {"volumes": ["data:/data"]}
 needs_minio = pytest.mark.skipif(
@@ -43,104 +42,107 @@ def regular(tmp_path_factory):
     return Image(tmp_path_factory.mktemp("regular"))
 
 
-@pytest.fixture
-def network():
-    with contextlib.closing(NetworkNamespace()) as made:
+@pytest.fixture(scope="module")
+def engine(tmp_path_factory, image, regular):
+    with running(tmp_path_factory.mktemp("engine")) as made:
+        made.load(image)
+        made.load(regular)
+        for program in filter(Path.exists, OF_MINIO.values()):
+            made.give(program)
         yield made
 
 
-def run(command, **more):
-    return subprocess.run(
-        command, input="", capture_output=True, text=True, timeout=LIMIT_S, check=False, **more
-    )
-
-
 class Service:
-    """One of a compose file. It runs within `with`, which waits for its health check."""
+    """The only one of a Compose file. It runs within `with`, which waits for its health check."""
 
-    def __init__(self, image, network, home, set_up):
-        self.image, self.network, self.home, self.set_up = image, network, home, set_up
-        self.variables = {"HOME": "/root"} | set_up.get("environment", {})
+    def __init__(self, project, image, home):
+        self.project, self.image, self.home = project, image, home
+        self.set_up = PLAIN
         (home / "hosts").write_text("127.0.0.1 localhost minio app.minio\n")
-        self.mounts = {"/etc/hosts": home / "hosts"}
-        for volume in [*set_up["volumes"], "tmp:/tmp", "root:/root"]:
-            source, target = volume.split(":")
-            self.mounts[target] = home / source
-            (home / source).mkdir(exist_ok=True)
-            if target == "/etc":  # the root is read-only here, unlike that of a container
-                output("cp", "-aT", image.root / "etc", home / source)
-                self.mounts["/etc/hosts"] = self.mounts.pop("/etc/hosts")
-            if source.startswith("./"):
-                os.chown(home / source, 1000, 1000)
-                (home / source / ".gitignore").write_text("*\n")
-        (home / "root/.mc").mkdir()  # without a file, mc would add public servers
         local = {"url": "http://localhost:9000", "api": "S3v4", "path": "auto"}
-        settings = {"version": "10", "aliases": {"local": local}}
-        (home / "root/.mc/config.json").write_text(json.dumps(settings))
+        # Without this file, MinIO's mc would add public servers.
+        settings = json.dumps({"version": "10", "aliases": {"local": local}})
+        (home / ".mc").mkdir()
+        (home / ".mc/config.json").write_text(settings)
+        project.write("mc/config.json", settings)
+        project.write("data/.gitignore", "*\n")
+        project.run("chown -R 1000:1000 data")
 
-    def command(self, entrypoint, args):
-        own = {"Entrypoint": entrypoint, "User": self.set_up.get("user")}
-        config = {name: value for name, value in own.items() if value}
-        return self.network.enter + self.image.command(
-            args, self.variables, self.mounts, config=config
-        )
+    def use_minio(self):
+        mounts = [f"/dist/{name}:/usr/bin/{name}:ro" for name in OF_MINIO]
+        self.set_up = self.set_up | {
+            "volumes": [*self.set_up["volumes"], *mounts, "./mc:/root/.mc"],
+            "environment": self.set_up.get("environment", {}) | QUIET,
+        }
 
     def execute(self, script):
-        """As `docker compose exec`."""
-        return run(self.command(["/bin/sh", "-c"], [script]))
+        return self.project.execute("minio", "sh", "-c", script)
 
     def beside(self, script):
-        """As another container, which has MinIO's mc."""
+        """With MinIO's mc, through the published port."""
         pair = self.set_up.get("x-pair", "minioadmin minioadmin")
         first = f"mount --bind hosts /etc/hosts; mc alias set store http://minio:9000 {pair}\n"
-        folders = [OF_MINIO["/usr/bin/mc"].parent, Path(sys.executable).parent, os.environ["PATH"]]
-        env = {"PATH": ":".join(map(str, folders)), "HOME": str(self.home / "root")}
-        done = run(
-            [*self.network.enter, "unshare", "--mount", "bash", "-exc", first + script],
+        folders = [OF_MINIO["mc"].parent, Path(sys.executable).parent, os.environ["PATH"]]
+        env = {"PATH": ":".join(map(str, folders)), "HOME": str(self.home)}
+        enter = self.project.engine.network.enter
+        done = subprocess.run(
+            [*enter, "unshare", "--mount", "bash", "-exc", first + script],
             cwd=self.home,
             env=env | QUIET | {"AWS_EC2_METADATA_DISABLED": "true"},
+            input="",
+            capture_output=True,
+            text=True,
+            timeout=LIMIT_S,
+            check=False,
         )
         assert done.returncode == 0, done.stdout + done.stderr + self.log()
 
     def log(self):
-        return (self.home / "log").read_text()
+        return self.project.log("minio")
 
-    def is_healthy(self):
-        assert self.process.poll() is None, self.log()
-        check = self.set_up.get("healthcheck", {"test": self.image.config["Healthcheck"]["Test"]})
-        if "x-log" in check:
-            return check["x-log"] in self.log()
-        kind, *words = check["test"]
-        words = words if kind == "CMD" else ["/bin/sh", "-c", *words]
-        # `mc ready` waits, so an engine ends it after a while.
-        return run(["timeout", "5", *self.command(words, [])]).returncode == 0
+    def write_file(self):
+        service = {key: value for key, value in self.set_up.items() if not key.startswith("x-")}
+        service |= {
+            "image": self.image.name,
+            "ports": ["127.0.0.1:9000:9000"],
+            "environment": MORE_ENVIRONMENT | service.get("environment", {}),
+            "stop_grace_period": f"{LIMIT_S}s",
+        }
+        if "test" in service.get("healthcheck", {}):
+            times = {"interval": "2s", "timeout": "5s", "start_period": f"{LIMIT_S}s"}
+            service["healthcheck"] = service["healthcheck"] | times
+        elif "healthcheck" in service:
+            service["healthcheck"] = {"disable": True}
+        file = {"services": {"minio": service}, "volumes": {"data": {}}}
+        self.project.write("compose.yaml", json.dumps(file))
 
     def __enter__(self):
-        words = [shlex.split(self.set_up.get(key, "")) or None for key in ("entrypoint", "command")]
-        with open(self.home / "log", "w") as log:
-            self.process = subprocess.Popen(self.command(*words), stderr=log)
-        with contextlib.ExitStack() as on_failure:
-            on_failure.push(self)
-            wait_for(self.log, self.is_healthy, every_s=0.3)
-            on_failure.pop_all()
+        self.write_file()
+        self.project.up()
+        if line := self.set_up.get("healthcheck", {}).get("x-log"):
+            wait_for(self.log, lambda: line in self.log())
         return self
 
     def __exit__(self, failure, *_):
-        self.process.terminate()
-        code = self.process.wait(LIMIT_S)
-        assert code == self.set_up.get("x-exit", 0) or failure, self.log()
+        if not failure:
+            self.project.stop("minio", code=self.set_up.get("x-exit", 0))
+
+
+@pytest.fixture
+def service(engine, image, tmp_path):
+    with contextlib.closing(Project(engine, tmp_path.name.lower())) as project:
+        yield Service(project, image, tmp_path)
 
 
 @needs_minio
 @pytest.mark.parametrize("program", ["hamster", "minio"])
 @pytest.mark.parametrize("name", SET_UPS)
-def test_a_set_up_works_with_either(image, network, tmp_path, name, program):
-    with network.within(Receiver) as receiver:
+def test_a_set_up_works_with_either(engine, service, name, program):
+    with engine.receiver() as receiver:
         set_up = json.loads(json.dumps(SET_UPS[name]).replace("${RECEIVER}", receiver.url))
-        service = Service(image, network, tmp_path, set_up)
+        service.set_up = set_up
         if program == "minio":
-            service.mounts |= OF_MINIO
-            service.variables |= QUIET
+            service.use_minio()
 
         def writes():
             return [one for one in receiver.taken if b"s3:ObjectCreated" in one.body]
@@ -160,37 +162,40 @@ def test_a_set_up_works_with_either(image, network, tmp_path, name, program):
                     assert writes()[0].headers["Authorization"] == "Bearer of-the-app"
 
 
-def test_without_any_setting_it_serves_with_an_alarm(image, network, tmp_path):
-    with Service(image, network, tmp_path, PLAIN) as service:
+def alarms(service):
+    found = service.project.execute("minio", "hamster", "status", "-check", "-json")
+    return [alarm["name"] for alarm in json.loads(found.stdout)["alarms"]]
+
+
+def test_without_any_setting_it_serves_with_an_alarm(service):
+    with service:
         assert "<html" in service.execute("curl -f --compressed http://localhost:9001/").stdout
-        found = json.loads(service.execute("hamster status -check -json").stdout)
-        assert "development" in [alarm["name"] for alarm in found["alarms"]]
+        assert "development" in alarms(service)
 
 
-def test_it_runs_as_any_user_on_a_new_volume(image, network, tmp_path):
-    image.volume(tmp_path / "data")
-    with Service(image, network, tmp_path, PLAIN | {"user": "1234:1234"}) as service:
+def test_it_runs_as_any_user_on_a_new_volume(service):
+    service.set_up = PLAIN | {"user": "1234:1234"}
+    with service:
         assert service.execute("mc ready local").returncode == 0
-    assert (tmp_path / "data/cluster.secret").stat().st_uid == 1234
+        assert service.execute("stat -c %u /data/cluster.secret").stdout == "1234\n"
 
 
-def test_secrets_under_the_names_of_minios_image_count(image, network, tmp_path):
-    set_up = {"volumes": ["data:/data", "secrets:/run/secrets"], "x-pair": "admin from-a-secret"}
-    service = Service(image, network, tmp_path, set_up)
-    (tmp_path / "secrets/access_key").write_text("admin\n")
-    (tmp_path / "secrets/secret_key").write_text("from-a-secret\n")
-    (tmp_path / "secrets/kms_master_key").write_text("ours:" + "A" * 43 + "=\n")
+def test_secrets_under_the_names_of_minios_image_count(service):
+    service.set_up = {"volumes": ["data:/data", "./secrets:/run/secrets"]}
+    service.project.write("secrets/access_key", "admin\n")
+    service.project.write("secrets/secret_key", "from-a-secret\n")
+    service.project.write("secrets/kms_master_key", "ours:" + "A" * 43 + "=\n")
     with service:
         alias = "mc alias set own http://localhost:9000 "
         assert service.execute(alias + "minioadmin minioadmin").returncode == 1
-        assert service.execute(alias + set_up["x-pair"]).returncode == 0
+        assert service.execute(alias + "admin from-a-secret").returncode == 0
         assert "ours" in service.execute("hamster kms key list").stdout
 
 
-def test_its_mc_claims_nothing_that_is_not_so(image, network, tmp_path):
-    set_up = {"command": "server /else --address :7000", "volumes": ["data:/else"]}
-    service = Service(image, network, tmp_path, set_up)
-    assert service.execute("timeout 1 mc ready local").returncode == 124
+def test_its_mc_claims_nothing_that_is_not_so(engine, image, service):
+    alone = ["podman", "run", "--rm", "--entrypoint=timeout", image.name]
+    assert engine.attempt(*alone, "1", "mc", "ready", "local").returncode == 124
+    service.set_up = {"command": "server /else --address :7000", "volumes": ["data:/else"]}
     with service:
         assert "is ready" in service.execute("mc ready local").stdout
         other = "MC_HOST_local=http://key:se@cret@localhost:{} timeout {} mc ready local"
@@ -204,42 +209,39 @@ def test_its_mc_claims_nothing_that_is_not_so(image, network, tmp_path):
 
 
 @needs_minio
-def test_its_store_goes_on_in_the_regular_image(image, regular, network, tmp_path):
-    variables = {"MINIO_DEFAULT_BUCKETS": "photos:download", "HAMSTER_APPLY": "/tmp/store.yaml"}
-    set_up = PLAIN | {"command": "server /data", "environment": variables}
-    service = Service(image, network, tmp_path, set_up)
-    (tmp_path / "tmp/store.yaml").write_text("buckets: {declared: {versioning: true}}")
+def test_its_store_goes_on_in_the_regular_image(regular, service):
+    variables = {"MINIO_DEFAULT_BUCKETS": "photos:download", "HAMSTER_APPLY": "/store.yaml"}
+    volumes = ["data:/data", "./store.yaml:/store.yaml"]
+    service.set_up = {"command": "server /data", "environment": variables, "volumes": volumes}
+    service.project.write("store.yaml", "buckets: {declared: {versioning: true}}")
     with service:
         service.beside("echo kept | mc pipe store/photos/note; mc stat store/declared")
-    output("chown", "-R", "10001:10001", tmp_path / "data")
-    service.image, set_up["x-pair"] = regular, "admin nobody-knows-this"
-    service.variables |= {"MINIO_ROOT_USER": "admin", "MINIO_ROOT_PASSWORD": "nobody-knows-this"}
+    service.project.compose("run --rm --entrypoint chown minio -R 10001:10001 /data")
+    service.image, service.set_up["x-pair"] = regular, "admin nobody-knows-this"
+    variables |= {"MINIO_ROOT_USER": "admin", "MINIO_ROOT_PASSWORD": "nobody-knows-this"}
     with service:
         service.beside("curl -f http://minio:9000/photos/note | grep kept")
-        found = json.loads(run(service.command(None, ["status", "-check", "-json"])).stdout)
-        assert "development" not in [alarm["name"] for alarm in found["alarms"]]
+        assert "development" not in alarms(service)
 
 
-def test_the_regular_image_refuses_and_names_this_one(regular, network, tmp_path):
-    own, of_root = regular.volume(tmp_path / "own"), tmp_path / "of-root"
-    of_root.mkdir()
-    pair = {"MINIO_ROOT_USER": "admin", "MINIO_ROOT_PASSWORD": "nobody-knows-this"}
-    for command, variables, volume, reason in [
-        ("server /data", {}, own, "is not set"),
-        ("server /data", pair | {"MINIO_ROOT_PASSWORD": "password"}, own, "well known"),
-        ("server /data", pair, of_root, "belongs to user root"),
-        ("server /data/disk{1...4}", pair, own, "device"),
-        ("sh -c true", pair, own, "shell"),
+def test_the_regular_image_refuses_and_names_this_one(engine, regular):
+    engine.run("mkdir /of-root")
+    user = "-e MINIO_ROOT_USER=admin -e MINIO_ROOT_PASSWORD="
+    for flags, command, reason in [
+        ("", "server /data", "is not set"),
+        (user + "password", "server /data", "well known"),
+        (user + "nobody-knows-this -v /of-root:/data", "server /data", "belongs to user root"),
+        (user + "nobody-knows-this", "server /data/disk{1...4}", "device"),
+        (user + "nobody-knows-this", "sh -c true", "shell"),
     ]:
-        done = run(network.enter + regular.command(command.split(), variables, {"/data": volume}))
+        done = engine.attempt(*f"podman run --rm {flags} {regular.name} {command}".split())
         assert done.returncode != 0
         assert reason in done.stderr
         assert "hamster-dev" in done.stderr
 
 
 def test_it_has_its_name_and_all_licences(image):
-    path = image.home / f"hamster-{version()}-linux-{architecture()}-dev.docker.tar"
-    output("skopeo", "inspect", f"docker-archive:{path}:hamster-dev:{version()}")
+    output("skopeo", "inspect", f"docker-archive:{image.loadable}:hamster-dev:{version()}")
     share = image.root / "usr/share"
     assert_licences_in(share / "doc/hamster")
     status = (image.root / "var/lib/dpkg/status").read_text()

@@ -1,4 +1,4 @@
-"""The image of $HAMSTER, unpacked by skopeo and umoci, and run without an engine. Needs root."""
+"""The image of a binary: its archives, and its files as umoci unpacks them. Needs root."""
 
 import json
 import os
@@ -24,8 +24,8 @@ def output(*command):
     return run.stdout
 
 
-def version():
-    return output(BINARY, "version").split()[1]
+def version(binary=BINARY):
+    return output(binary, "version").split()[1]
 
 
 def architecture():
@@ -33,32 +33,28 @@ def architecture():
 
 
 class Image:
-    def __init__(self, home, is_for_development=False):
+    def __init__(self, home, is_for_development=False, binary=BINARY):
         self.home = Path(home)
         staged = self.home / "staged"
-        output(PACKAGING / "stage", staged, BINARY)
+        output(PACKAGING / "stage", staged, binary)
+        release, arch = version(binary), architecture()
         self.flags, self.suffix = (["--development"], "-dev") if is_for_development else ([], "")
-        output(PACKAGING / "image", *self.flags, self.home, version(), f"{architecture()}={staged}")
-        self.archive = self.home / f"hamster-{version()}{self.suffix}.oci.tar"
+        output(PACKAGING / "image", *self.flags, self.home, release, f"{arch}={staged}")
+        self.name = f"hamster{self.suffix}:{release}"
+        self.archive = self.home / f"hamster-{release}{self.suffix}.oci.tar"
+        self.loadable = self.home / f"hamster-{release}-linux-{arch}{self.suffix}.docker.tar"
         layout = f"{self.home}/layout:hamster"
         output("skopeo", "copy", f"oci-archive:{self.archive}", f"oci:{layout}")
-        self.bundle = self.home / "bundle"
-        output("umoci", "unpack", "--image", layout, self.bundle)
-        self.root = self.bundle / "rootfs"
+        self.root = self.home / "rootfs"
+        output("umoci", "raw", "unpack", "--image", layout, self.root)
         # Raw: skopeo leaves out the health check when it prints a configuration.
         raw = output("skopeo", "inspect", "--config", "--raw", f"oci:{layout}")
         self.config = json.loads(raw)["config"]
 
-    def volume(self, path):
-        """A new volume has the owner and the mode of the image's directory."""
-        output("cp", "-aT", self.root / "data", path)
-        return path
-
-    def command(self, args=None, env=None, mounts=None, hostname=None, config=None):
+    def command(self, args=None, env=None, mounts=None, hostname=None):
         """Runs the entry point as the image's user in a read-only root, in the caller's network.
-        `mounts` maps paths of the image to files or directories. Signals reach hamster.
-        `config` takes the place of parts of the image's."""
-        config = self.config | (config or {})
+        `mounts` maps paths of the image to files or directories. Signals reach hamster."""
+        config = self.config
         root = shlex.quote(str(self.root))
         lines = [f"mount --bind {root} {root}"]
         for inside, outside in ({"/proc": "/proc", "/dev": "/dev"} | (mounts or {})).items():
