@@ -116,13 +116,13 @@ class Guest:
     def boot(self) -> None:
         """Returns when the guest takes scripts. No disk is mounted then."""
         assert self._qemu is None, "the guest runs already"
+        ready = self.shared / "ready"
+        ready.unlink(missing_ok=True)
         with self._console.open("ab") as console:
             self._qemu = subprocess.Popen(
                 self._command(), stdin=subprocess.PIPE, stdout=console, stderr=console, bufsize=0
             )
-        ready = self.shared / "ready"
         self.wait_for("the guest's init", ready.exists)
-        ready.unlink()
 
     def device(self, disk: str) -> str:
         return f"/dev/vd{chr(ord('a') + list(self.disks).index(disk))}"
