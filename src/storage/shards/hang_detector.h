@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "base/assert.h"
+#include "runtime/real/shortage.h"
 #include "runtime/world.h"
 
 namespace hamster::shards {
@@ -28,8 +29,10 @@ class HangDetector {
     void wrote(runtime::Time now) {
         if (waiting_ > 0) since_us_ = now.us;
     }
+    // A writer that waits for a descriptor says nothing about the disk.
     [[nodiscard]] bool hangs(runtime::Time now) const {
-        return since_us_.load() <= now.us - kLimit.count();
+        return since_us_.load() <= now.us - kLimit.count() &&
+               !runtime::real::has_had_shortage(kLimit);
     }
 
   private:

@@ -175,6 +175,6 @@ def test_work_waits_for_descriptors_and_no_disk_is_blamed(tmp_path, monkeypatch,
         written.result()
         for n in range(0, 2500, 10):
             assert client.request("GET", f"/box/k{n}")[2] == body
-        blame = "is out of use|no current copy|disk_down|disk_failed|stops taking writes|degraded"
+        blame = "out of use|no current copy|disk_(down|failed)|stops taking writes|degraded|hangs"
         assert not re.search(blame, node.log()), node.log()
         assert node.stop() == 0

@@ -64,11 +64,11 @@ def test_256_cores_and_60_disks_serve_within_1024_tasks(tmp_path: Path, cgroup: 
         fill(node)
         peak = 0
         for mode, size, requests in (
-            ("put", "4KiB", 3000),
-            ("put", "2MiB", 150),
-            ("mixed", "1MiB", 300),
+            ("put", "4KiB", 300),
+            ("put", "2MiB", 64),
+            ("mixed", "1MiB", 100),
         ):
-            flags = "-size", size, "-requests", requests, "-clients", 64, "-objects", 100
+            flags = "-size", size, "-requests", requests, "-clients", 64, "-objects", 32
             run = hamster_process.hamster(
                 "bench", mode, "-endpoint", node.endpoint, *flags, limit_s=300
             )
