@@ -243,7 +243,7 @@ ARM64_TARGETS = "hamster base_test erasure_test erasure_oracle_test crypto_test"
 INSTALL_ARM64_LIBRARIES = Step(ARM64_LIBRARIES, PROCESSES, "scripts/setup arm64")
 ARM64 = [
     build(ARM64_BINARIES, RELEASE, "arm64", ARM64_TARGETS, ARM64_LIBRARIES),
-    processes("arm64 under qemu", f"-n {JOBS} -m arm64", "tests/e2e", 5, ARM64_BINARIES),
+    processes("arm64 under qemu", f"-n {JOBS} -m arm64", "tests/e2e", 8, ARM64_BINARIES, PROGRAMS),
 ]
 ASAN = [
     build(ASAN_BINARIES, SANITIZERS, "asan", "hamster-sim fuzzers"),

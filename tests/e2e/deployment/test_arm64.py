@@ -18,6 +18,7 @@ from pathlib import Path
 import contents
 import pytest
 import xxhash
+from arm64_binary import ARM64, assert_built
 from awscrt import checksums
 from bodies import MIB, content
 from every_kind import EveryKind, ask
@@ -30,8 +31,6 @@ from cluster import Cluster, Node, all_there, hamster, wait_for
 
 pytestmark = [pytest.mark.full, pytest.mark.arm64]
 
-# The unit tests are below its folder.
-ARM64 = Path(os.environ.get("HAMSTER_ARM64", Path(ROOT, "build/arm64/hamster"))).absolute()
 SYSROOT = Path(ROOT, "build/arm64-root")  # for the one test that links ISA-L
 OLDEST = "cortex-a53"  # ARMv8.0: any newer instruction ends the process
 NEWEST = "max,sve=off,pauth=off"  # these two are very slow in qemu
@@ -47,7 +46,7 @@ CHECKSUMS = {
 
 @pytest.fixture(autouse=True)
 def built():
-    assert ARM64.exists(), f"{ARM64} is missing: run `scripts/test arm64`"
+    assert_built()
 
 
 def emulated(home, cpu, **variables):
